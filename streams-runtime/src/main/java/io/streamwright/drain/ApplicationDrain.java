@@ -1,15 +1,15 @@
 package io.streamwright.drain;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.CommandTime;
+import io.streamwright.change.command.DrainRun;
+import io.streamwright.change.command.RunningInstances;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.client.LogInUseException;
-import io.streamwright.reset.running.CommandTime;
-import io.streamwright.reset.running.DrainRun;
-import io.streamwright.reset.running.RunningInstances;
-import io.streamwright.reset.stopped.StoppedApplication;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.streamwright.reset;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.reset.stopped.ReplayLedger;
-import io.streamwright.reset.stopped.StoppedApplication;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

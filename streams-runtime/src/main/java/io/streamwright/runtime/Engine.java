@@ -6,14 +6,17 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.change.deploy.RecordedIds;
+import io.streamwright.change.deploy.SubstituteIds;
+import io.streamwright.change.replay.ReplayFeed;
+import io.streamwright.change.replay.TaskReplays;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.deployment.RecordedIds;
-import io.streamwright.runtime.deployment.SubstituteIds;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.topics.RecordPurge;
@@ -35,8 +38,6 @@ import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.output.Redirection;
-import io.streamwright.task.replay.ReplayFeed;
-import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.ShadowTopics;
@@ -44,7 +45,6 @@ import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
-import io.streamwright.transaction.committer.Loops;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +127,7 @@ final class Engine {
                 membership::requestRound,
                 background);
         upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
-        InstanceOrders orders = services.board().control();
+        InstanceOrders orders = services.board().orders();
         upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))

@@ -90,7 +90,7 @@ final class GlobalLoop implements AutoCloseable {
                 Dialect.CURRENT.failsWithGlobalStores()
                         ? new WithoutRetries(services.supervisor())
                         : services.supervisor());
-        retries.reportStuckTo(services.board().control()::awaitGlobalStores);
+        retries.reportStuckTo(services.board().orders()::awaitGlobalStores);
         this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);

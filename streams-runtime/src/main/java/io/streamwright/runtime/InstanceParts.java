@@ -1,12 +1,12 @@
 package io.streamwright.runtime;
 
+import io.streamwright.change.deploy.DeploymentCheck;
+import io.streamwright.change.shadow.OriginalOffsets;
+import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.request.RequestFeed;
-import io.streamwright.runtime.shadow.OriginalOffsets;
-import io.streamwright.runtime.shadow.ShadowStart;
 import io.streamwright.runtime.standby.Standbys;
 import java.util.Optional;
 

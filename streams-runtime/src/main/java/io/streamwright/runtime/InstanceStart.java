@@ -3,6 +3,9 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.change.deploy.DeploymentCheck;
+import io.streamwright.change.shadow.OriginalOffsets;
+import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.GroupMembership;
@@ -10,10 +13,10 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.loop.Loops;
 import io.streamwright.runtime.InstanceParts.Followers;
 import io.streamwright.runtime.InstanceParts.Joined;
 import io.streamwright.runtime.InstanceParts.Verified;
-import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.ReplacedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
@@ -21,8 +24,6 @@ import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.request.RequestFeed;
-import io.streamwright.runtime.shadow.OriginalOffsets;
-import io.streamwright.runtime.shadow.ShadowStart;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.topics.TopicWatcher;
@@ -30,7 +31,6 @@ import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.input.InputLimits;
-import io.streamwright.transaction.committer.Loops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -259,15 +259,15 @@ final class InstanceStart {
 
     /** Applies the orders that hold already, so that no task ever runs without them. */
     private Followers followOrders(Verified verified, Engine engine, WorkerPool workers) {
-        InstanceOrders control = services.board().control();
+        InstanceOrders orders = services.board().orders();
         Consumer<InputLimits> limit = limits -> {
-            control.limitShadow(limits);
+            orders.limitShadow(limits);
             workers.wakeup();
         };
         Optional<OriginalOffsets> original = verified.shadow()
                 .map(start ->
                         steps.call("look up the original", () -> start.limits(verified.layout()::current, limit)));
-        original.ifPresent(limits -> limits.start(untracedLoops(verified), control::isLive));
+        original.ifPresent(limits -> limits.start(untracedLoops(verified), orders::isLive));
         var requests = new RequestFeed(
                 log.forBookkeeping(),
                 settings.applicationId(),

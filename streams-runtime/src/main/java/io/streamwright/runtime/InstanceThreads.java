@@ -2,9 +2,9 @@ package io.streamwright.runtime;
 
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.LoopThread;
+import io.streamwright.loop.Loops;
+import io.streamwright.loop.ThreadedLoops;
 import io.streamwright.task.graph.SharedWork;
-import io.streamwright.transaction.committer.Loops;
-import io.streamwright.transaction.committer.ThreadedLoops;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

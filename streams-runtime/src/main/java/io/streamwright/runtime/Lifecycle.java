@@ -192,11 +192,11 @@ final class Lifecycle implements Supervisor {
 
     @Override
     public boolean isPaused() {
-        return board.control().isPausedByUser();
+        return board.orders().isPausedByUser();
     }
 
     void setPaused(boolean newPaused) {
-        board.control().pauseByUser(newPaused);
+        board.orders().pauseByUser(newPaused);
         running().ifPresent(RunningApp::wakeWorkers);
     }
 

@@ -1,9 +1,9 @@
 package io.streamwright.runtime;
 
 import io.streamwright.Dialect;
+import io.streamwright.change.deploy.FillEnd;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.log.LogClient;
-import io.streamwright.runtime.deployment.FillEnd;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.status.StatusLoop;
 import io.streamwright.runtime.topics.TopicSetup;

@@ -5,6 +5,7 @@ import io.streamwright.Dialect;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.change.shadow.ShadowTopology;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
@@ -25,7 +26,6 @@ import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
-import io.streamwright.runtime.shadow.ShadowTopology;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.status.TaskReports;
 import io.streamwright.task.TaskStatus;
@@ -197,7 +197,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 () -> lifecycle.state().name(),
                 this::aliveThreads,
                 lifecycle::uncaughtCount,
-                () -> board.control().isDrained());
+                () -> board.orders().isDrained());
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);

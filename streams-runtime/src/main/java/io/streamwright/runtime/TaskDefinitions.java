@@ -7,6 +7,7 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.change.fill.Fills;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.client.TopicSamples;
@@ -20,7 +21,6 @@ import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
-import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.topology.Blueprint;
@@ -173,7 +173,7 @@ final class TaskDefinitions {
         AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();
         if (given != null
                 && settings.configs().get(StreamsConfig.SHADOW_OF_CONFIG) != null
-                && !services.board().control().isLive()) {
+                && !services.board().orders().isLive()) {
             return AutoOffsetReset.earliest(); // any other start could lie beyond the original
         }
         boolean needsPolicy = settings.strictness() == Strictness.STRICT

@@ -1,9 +1,9 @@
 package io.streamwright.runtime;
 
+import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
+import io.streamwright.loop.SteppedLoop;
 import io.streamwright.topology.Tracer;
-import io.streamwright.transaction.committer.Loops;
-import io.streamwright.transaction.committer.SteppedLoop;
 
 /**
  * Hides committers and heartbeats from an instrumented producer. It would replace each record's context with a new trace, and report

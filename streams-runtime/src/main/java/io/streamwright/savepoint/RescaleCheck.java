@@ -3,13 +3,13 @@ package io.streamwright.savepoint;
 import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.Question;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.reset.stopped.Preflight;
-import io.streamwright.reset.stopped.Question;
-import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;

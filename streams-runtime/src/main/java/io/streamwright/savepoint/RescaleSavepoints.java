@@ -2,8 +2,8 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.RepairMark;
-import io.streamwright.reset.stopped.StoppedApplication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
+import io.streamwright.change.command.Repair;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Event;
 import io.streamwright.control.RepairMark;
@@ -10,8 +12,6 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.reset.stopped.Repair;
-import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;

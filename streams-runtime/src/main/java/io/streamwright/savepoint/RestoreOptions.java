@@ -1,8 +1,8 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.reset.stopped.ReplayLedger;
 import java.util.Optional;
 import java.util.Set;
 

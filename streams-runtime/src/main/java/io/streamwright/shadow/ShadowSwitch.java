@@ -2,11 +2,11 @@ package io.streamwright.shadow;
 
 import com.google.common.base.Preconditions;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.CommandTime;
+import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
-import io.streamwright.reset.running.CommandTime;
-import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.List;

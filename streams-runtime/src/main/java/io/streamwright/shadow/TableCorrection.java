@@ -2,10 +2,10 @@ package io.streamwright.shadow;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.shadow.Fingerprint.Age;
 import io.streamwright.shadow.Fingerprint.Place;
 import io.streamwright.task.input.RecordBytes;

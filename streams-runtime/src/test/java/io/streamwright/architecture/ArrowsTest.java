@@ -30,6 +30,16 @@ final class ArrowsTest {
             classes().should(Violations.noneOf("use only what their package may use", ArrowsTest::forbiddenArrows));
 
     @ArchTest
+    static final ArchRule core_knowsNeitherControlNorChanges = noClasses()
+            .that()
+            .resideInAnyPackage(Stream.of("task", "transaction", "store", "assign", "log", "loop", "metrics")
+                    .map(core -> MainClasses.ROOT + "." + core + "..")
+                    .toArray(String[]::new))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.streamwright.control..", "io.streamwright.change..");
+
+    @ArchTest
     static final ArchRule rocksDb_isSeenByStorageOnly = noClasses()
             .that()
             .resideOutsideOfPackages(
@@ -67,7 +77,8 @@ final class ArrowsTest {
                     "io.streamwright.replay",
                     "io.streamwright.control",
                     "io.streamwright.shadow",
-                    "io.streamwright.runtime.shadow")
+                    "io.streamwright.change.command",
+                    "io.streamwright.change.shadow")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(TransactionalWriter.class);

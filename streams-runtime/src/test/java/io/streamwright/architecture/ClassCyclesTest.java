@@ -21,7 +21,8 @@ final class ClassCyclesTest {
     static void runtimeTaskAndStore_haveNoCycleOfMoreThanThreeClasses(JavaClasses classes) {
         MutableGraph<String> uses =
                 GraphBuilder.directed().allowsSelfLoops(true).build();
-        for (JavaClass type : classes.that(resideInAnyPackage("..runtime..", "..task..", "..store..", "..control.."))) {
+        for (JavaClass type :
+                classes.that(resideInAnyPackage("..runtime..", "..task..", "..store..", "..control..", "..change.."))) {
             type.getDirectDependenciesFromSelf()
                     .forEach(use -> uses.putEdge(topLevel(type), topLevel(use.getTargetClass())));
         }

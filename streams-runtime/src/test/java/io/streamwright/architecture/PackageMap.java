@@ -36,7 +36,7 @@ final class PackageMap {
             porting       :
             dsl           : PUBLIC topology
 
-            loop          :
+            loop          : errors
             lock          :
             rocksdb       :
             metrics       : PUBLIC loop
@@ -48,8 +48,6 @@ final class PackageMap {
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink
-            task.replay   : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph task
-            task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl task control
             task.sink     : PUBLIC topology log transaction task.input task.rollback
             task.timer    : PUBLIC topology log store
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
@@ -59,23 +57,28 @@ final class PackageMap {
             task.output   : PUBLIC topology log transaction task.rollback
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
-            control       : . errors topology loop log store transaction assign
+            control       : . errors topology loop log store assign
+            change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
+            change.replay : PUBLIC topology dsl loop log assign task task.input task.output task.rollback task.graph
+            change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay
+            change.shadow : PUBLIC topology loop log assign task.input control
+            change.command: . errors topology loop log assign task.input control change.replay
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay control task.sink
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime task.replay task.input control
-            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay control
-            drain         : . errors log runtime reset control
-            replay        : . log runtime reset loop topology task.replay task.sink control
-            shadow        : . errors topology loop log runtime reset task.input task.time control
+            reset         : . errors topology loop log assign runtime change.replay task.input control change.command
+            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow
+            drain         : . errors log control change.command
+            replay        : . log loop topology change.replay task.sink control change.command change.deploy
+            shadow        : . errors topology loop log task.input task.time control change.command change.shadow
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            cli           : PUBLIC log log.embedded reset savepoint replay drain shadow
+            cli           : PUBLIC log log.embedded reset savepoint replay drain shadow change.command
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store
             examples      : PUBLIC json jdbc log runtime reset testing cli replay examples.handlers.coordinator
             examples.handlers.coordinator : loop log log.embedded
-            harness       : PUBLIC jdbc log runtime replay shadow cli examples task.replay
+            harness       : PUBLIC jdbc log runtime replay shadow cli examples change.replay
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.change.command.History;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage.Presence;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
-import io.streamwright.reset.stopped.History;
-import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.transaction.committer.SteppedLoops;
+import io.streamwright.loop.SteppedLoops;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

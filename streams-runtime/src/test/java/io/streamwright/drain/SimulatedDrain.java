@@ -1,6 +1,6 @@
 package io.streamwright.drain;
 
-import io.streamwright.reset.running.CommandTime;
+import io.streamwright.change.command.CommandTime;
 import java.time.Duration;
 
 /** Drains an application on a manual clock. */

@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.change.command.History;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.StoreRecord;
@@ -22,8 +24,6 @@ import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.reset.stopped.History;
-import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;

@@ -2,10 +2,10 @@ package io.streamwright.reset;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
-import io.streamwright.reset.stopped.StoppedApplication;
 import java.util.Map;
 
 /** Lets a test act in the middle of a reset. */

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetter.Status;
-import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.task.replay.ReplayTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -224,7 +224,7 @@ final class RegistrySerdesTest {
         }));
 
         List<String> warnings = Warnings.of(
-                "io.streamwright.runtime.deployment.KeyChange",
+                "io.streamwright.change.deploy.KeyChange",
                 () -> assertThatNoException().isThrownBy(() -> harness.runToEnd(join)));
 
         assertThat(warnings).singleElement().asString().contains("store totals", "schema id");

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.change.fill.Fills;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
@@ -9,7 +10,6 @@ import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.Task;
-import io.streamwright.task.fill.Fills;
 import io.streamwright.transaction.ErrorListener;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -310,7 +310,7 @@ public final class SimulatedInstance {
         return isUp()
                 && process.services()
                         .board()
-                        .control()
+                        .orders()
                         .isPaused(cluster.timeline().monotonicMs());
     }
 

@@ -2,13 +2,13 @@ package io.streamwright.runtime;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.change.shadow.ShadowTopology;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
-import io.streamwright.runtime.shadow.ShadowTopology;
 import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.runtime.status.StatusBoard;

@@ -1,8 +1,8 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
-import io.streamwright.reset.running.CommandTime;
-import io.streamwright.runtime.deployment.RecordedKinds;
+import io.streamwright.change.command.CommandTime;
+import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.topology.RowKind;
 import java.nio.file.Path;
 import java.util.EnumSet;

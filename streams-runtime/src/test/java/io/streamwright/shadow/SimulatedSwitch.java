@@ -1,6 +1,6 @@
 package io.streamwright.shadow;
 
-import io.streamwright.reset.running.CommandTime;
+import io.streamwright.change.command.CommandTime;
 import java.time.Duration;
 
 /** Switches to a shadow on a manual clock. */

@@ -2,10 +2,10 @@ package io.streamwright.cli;
 
 import com.google.common.base.CaseFormat;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.cli.launch.StandardStreams;
-import io.streamwright.reset.stopped.ClusterCheck;
-import io.streamwright.reset.stopped.Preflight;
-import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.reset.check.ClusterCheck;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

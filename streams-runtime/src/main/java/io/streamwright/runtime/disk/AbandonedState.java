@@ -2,8 +2,8 @@ package io.streamwright.runtime.disk;
 
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
-import io.streamwright.transaction.committer.Loops;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.streamwright.runtime.disk;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Causes;
-import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.store.rocksdb.ClosedDatabase;
 import io.streamwright.store.rocksdb.ClosedDatabase.Changelog;
 import io.streamwright.store.snapshot.Snapshots;

@@ -6,9 +6,9 @@ import io.streamwright.control.ImageFollower;
 import io.streamwright.control.Requests;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Loops;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.status.StatusBoard;
-import io.streamwright.transaction.committer.Loops;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -60,7 +60,7 @@ public final class RequestFeed implements ImageFollower.Listener {
     public void start(DeploymentImage image, Loops loops) {
         var follower = new ImageFollower(log, image, board.probe()::include, this, clock);
         follower.start(loops);
-        board.control().refreshWith(follower::refresh);
+        board.orders().refreshWith(follower::refresh);
     }
 
     /** Returns false if no replay has been asked for. Thread-safe. */
@@ -71,7 +71,7 @@ public final class RequestFeed implements ImageFollower.Listener {
     @Override
     public void onImage(DeploymentImage before, DeploymentImage image) {
         if (image.isLive() && !before.isLive()) { // before the drain, whose marks confirm it
-            board.control().goLive();
+            board.orders().goLive();
             LOG.info("application {} has taken over from its original, and writes the real outputs", applicationId);
         }
         image.retirement().filter(any -> !isRetired).ifPresent(retirement -> {
@@ -89,9 +89,9 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     private void pause(Requests.Stage stage) {
         long nowMs = clock.monotonicMs();
-        boolean wasPaused = board.control().isPaused(nowMs);
+        boolean wasPaused = board.orders().isPaused(nowMs);
         announcedUntilMs = stage == Requests.Stage.ENDED ? Long.MIN_VALUE : nowMs + Requests.ANNOUNCEMENT_MS;
-        board.control().pauseUntil(stage == Requests.Stage.PAUSED ? nowMs + Requests.PAUSE_MS : Long.MIN_VALUE);
+        board.orders().pauseUntil(stage == Requests.Stage.PAUSED ? nowMs + Requests.PAUSE_MS : Long.MIN_VALUE);
         if (stage == Requests.Stage.PAUSED && !wasPaused) {
             LOG.info("application {} pauses for a savepoint", applicationId);
         }
@@ -99,7 +99,7 @@ public final class RequestFeed implements ImageFollower.Listener {
     }
 
     private void drain(Optional<Entry.Drain> request) {
-        InstanceOrders control = board.control();
+        InstanceOrders control = board.orders();
         if (request.isPresent() && !control.isDrained()) {
             LOG.warn(
                     "application {} is drained: it reads no further input until {}",
@@ -128,6 +128,6 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     @Override
     public boolean expectsEntry(long nowMs) {
-        return nowMs < announcedUntilMs || board.control().isDrained();
+        return nowMs < announcedUntilMs || board.orders().isDrained();
     }
 }

@@ -345,7 +345,7 @@ final class Diagnosis {
     }
 
     private Optional<Wait> original(TaskStatus status) {
-        InputLimits limits = sources.board().control().latest().limits();
+        InputLimits limits = sources.board().orders().latest().limits();
         Set<TopicPartition> held = Maps.filterEntries(
                         status.positions(),
                         input -> input.getValue() >= limits.endOf(input.getKey())
@@ -360,11 +360,11 @@ final class Diagnosis {
     }
 
     private Optional<Wait> drained(TaskStatus status) {
-        return sources.board().control().isDrained() && !status.workload().hasDueRecords()
+        return sources.board().orders().isDrained() && !status.workload().hasDueRecords()
                 ? found(
                         Kind.DRAINED,
                         sources.board()
-                                .control()
+                                .orders()
                                 .cut()
                                 .map(
                                         cut -> "The switch to " + cut.shadow()
@@ -374,7 +374,7 @@ final class Diagnosis {
     }
 
     private Optional<Wait> paused() {
-        if (sources.board().control().isPaused(seen.nowMs())) {
+        if (sources.board().orders().isPaused(seen.nowMs())) {
             return found(Kind.PAUSED, "Pauses for a savepoint.");
         }
         return sources.supervisor().isPaused()

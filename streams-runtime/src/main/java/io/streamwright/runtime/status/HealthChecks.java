@@ -71,6 +71,6 @@ final class HealthChecks {
                 : new Health(
                         true,
                         "Running " + Wording.count(tasks.size(), "task")
-                                + (board.control().isDrained() ? " of a drained application." : "."));
+                                + (board.orders().isDrained() ? " of a drained application." : "."));
     }
 }

@@ -2,12 +2,12 @@ package io.streamwright.runtime.status;
 
 import com.google.common.collect.Sets;
 import io.streamwright.WaitingWindows;
+import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.log.LogClient;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.AppProgress;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskEnvironment;
-import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.HashMap;
 import java.util.Map;

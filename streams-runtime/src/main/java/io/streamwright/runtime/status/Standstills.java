@@ -59,7 +59,7 @@ final class Standstills {
         for (TaskId task : tasks) {
             TaskStatus status = seen.statuses().getOrDefault(task, TaskStatus.NONE);
             if (sources.supervisor().isPaused()
-                    || sources.board().control().isPaused(seen.nowMs())
+                    || sources.board().orders().isPaused(seen.nowMs())
                     || !hasWork(task, status, seen)) {
                 pending.remove(task);
                 continue;

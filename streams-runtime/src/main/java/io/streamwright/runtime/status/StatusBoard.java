@@ -31,7 +31,7 @@ public final class StatusBoard {
     private final Map<TaskId, OpenTask> open = new ConcurrentHashMap<>();
     private final LogProbe probe;
     private final MarkerProbe markers = new MarkerProbe();
-    private final InstanceOrders control = new InstanceOrders();
+    private final InstanceOrders orders = new InstanceOrders();
     private final ErrorTimeline errors;
     private final HungWorkers hungWorkers;
     /**
@@ -64,8 +64,8 @@ public final class StatusBoard {
         return probe;
     }
 
-    public InstanceOrders control() {
-        return control;
+    public InstanceOrders orders() {
+        return orders;
     }
 
     MarkerProbe markers() {

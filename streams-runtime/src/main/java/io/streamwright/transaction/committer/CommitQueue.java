@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.EnumHashBiMap;
 import io.streamwright.loop.Signal;
+import io.streamwright.loop.SteppedLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

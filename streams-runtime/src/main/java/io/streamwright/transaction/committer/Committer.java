@@ -8,6 +8,7 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.LogErrors;
 import io.streamwright.loop.Causes;
+import io.streamwright.loop.SteppedLoop;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.committer.Affected.Stage;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Signal;
+import io.streamwright.loop.SteppedLoop;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,7 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.primitives.Longs;
+import io.streamwright.loop.SteppedLoop;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.SteppedLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

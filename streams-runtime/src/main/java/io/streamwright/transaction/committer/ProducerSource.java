@@ -1,6 +1,7 @@
 package io.streamwright.transaction.committer;
 
 import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.loop.SteppedLoop;
 
 /** Opens the producers of one committer. Confined to its thread, which it may block. */
 interface ProducerSource {

@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.loop.SteppedLoop;
 import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
 import java.util.List;

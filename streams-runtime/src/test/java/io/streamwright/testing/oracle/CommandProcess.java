@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.change.command.CommandTime;
 import io.streamwright.control.Requests;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
@@ -9,7 +10,6 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
-import io.streamwright.reset.running.CommandTime;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import java.util.ArrayList;

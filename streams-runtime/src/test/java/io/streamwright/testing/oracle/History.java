@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.Question;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.RestrictedLog;
@@ -14,7 +15,6 @@ import io.streamwright.replay.SimulatedReplay;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.reset.stopped.Question;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Rescaling;

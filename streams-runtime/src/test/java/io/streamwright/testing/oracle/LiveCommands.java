@@ -3,6 +3,7 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.drain.DrainException;
 import io.streamwright.drain.SimulatedDrain;
@@ -10,7 +11,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
-import io.streamwright.runtime.deployment.SimulatedFill;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;

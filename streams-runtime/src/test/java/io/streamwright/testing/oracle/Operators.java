@@ -9,15 +9,15 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.Question;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.RestrictedLog;
-import io.streamwright.reset.stopped.Question;
 import io.streamwright.runtime.SimulatedApp;
-import io.streamwright.task.replay.ReplayTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
-import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.change.command.Inventory;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Rescaling;

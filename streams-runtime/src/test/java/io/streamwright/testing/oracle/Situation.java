@@ -1,9 +1,9 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Maps;
+import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
-import io.streamwright.runtime.deployment.SimulatedFill;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.task.input.CommittedTime;

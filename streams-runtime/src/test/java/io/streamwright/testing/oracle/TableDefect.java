@@ -1,10 +1,10 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Sets;
+import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Fill;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.store.TypedStore;
-import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.TableOperator.Kind;
 import java.util.Set;
 

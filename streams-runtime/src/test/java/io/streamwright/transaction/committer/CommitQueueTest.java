@@ -3,6 +3,7 @@ package io.streamwright.transaction.committer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.loop.Signal;
+import io.streamwright.loop.SteppedLoop;
 import io.streamwright.processor.TaskId;
 import java.nio.file.Path;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
+import io.streamwright.loop.SteppedLoops;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.time.Duration;

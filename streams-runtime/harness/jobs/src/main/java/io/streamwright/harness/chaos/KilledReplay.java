@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.cli.Streamwright;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.ledger.LedgerJob;
@@ -11,7 +12,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.replay.DeadLetterQueue;
-import io.streamwright.task.replay.ReplayTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

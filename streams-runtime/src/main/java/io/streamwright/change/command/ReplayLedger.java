@@ -1,0 +1,141 @@
+package io.streamwright.change.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.HashCode;
+import io.streamwright.control.Event;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.Rewind;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * The records that earlier releases have replayed by appending them to their topics. Immutable.
+ *
+ * <p>A replay into an input cannot be undone, so a rewind that reads both original and copy needs the user's consent.
+ *
+ * <p>A value is {@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY}, or empty in the first of those releases. The key
+ * is the record's input id, followed in an internal topic by the position of the last rewind, if any, to survive compaction.
+ */
+public final class ReplayLedger {
+    /** Accepts that replayed records count twice. No topic or store can have this name. */
+    public static final String COUNTED_TWICE = "replayed records";
+
+    private static final String COPY = "copy";
+
+    private static final int INPUT_ID_BYTES = 32;
+
+    private final String applicationId;
+
+    private final List<Copy> copies = new ArrayList<>();
+
+    /** A replayed record, behind a position of the history. Earlier releases did not record its origin. */
+    public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
+
+    /** Reads an application's ledger, which is empty if it is missing or the ACLs hide it. */
+    public ReplayLedger(LogClient log, String applicationId) {
+        this.applicationId = applicationId;
+        long endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
+        CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
+            add(entry);
+            return true;
+        });
+    }
+
+    /** Reads the ledger of another application, as far as the ACLs allow. */
+    public static Optional<ReplayLedger> ofOther(LogClient log, String applicationId) {
+        try {
+            return Optional.of(new ReplayLedger(log, applicationId));
+        } catch (AuthorizationException refused) {
+            return Optional.empty();
+        }
+    }
+
+    private void add(LogRecord entry) {
+        if (Event.Former.inLedger(entry).isPresent()) {
+            return;
+        }
+        List<String> fields =
+                Splitter.on(' ').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
+        switch (fields.get(0)) {
+            case "" -> addCopy(entry, Optional.empty());
+            case COPY ->
+                addCopy(
+                        entry,
+                        Optional.of(new Origin(
+                                new TopicPartition(fields.get(1).intern(), Integer.parseInt(fields.get(2))),
+                                Long.parseLong(fields.get(3)),
+                                fields.get(4).intern(),
+                                Long.parseLong(fields.get(5)))));
+            default ->
+                throw new IllegalArgumentException(LedgerTopic.of(applicationId) + " has an unknown entry at offset "
+                        + entry.offset() + ". Use the version that wrote it");
+        }
+    }
+
+    private void addCopy(LogRecord entry, Optional<Origin> origin) {
+        copies.add(new Copy(
+                entry.offset(),
+                HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)),
+                origin));
+    }
+
+    public List<Copy> copies() {
+        return List.copyOf(copies);
+    }
+
+    /**
+     * Refuses if replayed records would be processed as both original and copy.
+     *
+     * @param history that of the ledger's application
+     * @param inputs the input that is read again
+     * @param savepoint the offset at which the restored state was saved; empty for a reset
+     */
+    public void checkRewind(Preflight check, History history, Rewind inputs, Optional<Long> savepoint) {
+        long count = copies.stream()
+                .filter(copy -> copy.origin
+                        // A call that is pending in the savepoint is repeated although its input is not read again.
+                        .map(origin -> !history.isInternal(origin)
+                                && (inputs.repeats(origin, false)
+                                        || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY)
+                                                && !history.isUndone(origin))))
+                        .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)))
+                .count();
+        refuse(check, count);
+    }
+
+    /** Refuses if another application has replayed records that are read again, as far as the ACLs show. */
+    static void checkOthers(Preflight check, Rewind inputs) {
+        StoppedApplication application = check.application();
+        LedgerTopic.applicationIds(application.log().topics()).stream()
+                .filter(id -> !id.equals(application.id()) && !inputs.ranges().isEmpty())
+                .flatMap(id -> ofOther(application.log(), id).stream())
+                .forEach(other -> other.refuse(check, other.countOriginalsIn(inputs)));
+    }
+
+    private long countOriginalsIn(Rewind inputs) {
+        return copies.stream()
+                .flatMap(copy -> copy.origin.stream())
+                .filter(origin -> inputs.repeats(origin, false))
+                .count();
+    }
+
+    private void refuse(Preflight check, long count) {
+        if (count > 0) {
+            check.refuse("up to " + count + " replayed dead letters of application " + applicationId
+                    + " would count twice, since the input has both the original and its copy. Go back only to a"
+                    + " point after the originals, or accept that with --accept-replayed");
+        }
+    }
+}

@@ -1,0 +1,361 @@
+package io.streamwright.change.command;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
+import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.Rewind;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogInUseException;
+import io.streamwright.loop.Pause;
+import io.streamwright.topology.ShadowTopics;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+import org.jspecify.annotations.Nullable;
+
+/** A tool's connection to the log of an application. Confined to one thread. */
+public record StoppedApplication(String id, LogClient log) implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long POLL_MS = 100;
+    private static final int MAX_LISTED_IDS = 20;
+
+    /** Refuses the address of a missing embedded log, which opening would create. */
+    public static void requireLog(StreamsConfig settings, String participle) {
+        if (!Logs.mayExist(settings.bootstrapServers())) {
+            throw new InvalidConfigurationException(
+                    "there is no log at bootstrap.servers=" + settings.bootstrapServers() + ", so application "
+                            + settings.getString(StreamsConfig.APPLICATION_ID_CONFIG) + " cannot be " + participle
+                            + " there; check the address");
+        }
+    }
+
+    public static StoppedApplication open(StreamsConfig settings, BiFunction<String, Map<String, ?>, LogClient> logs) {
+        Map<String, Object> clients = new HashMap<>(settings.originals());
+        // A static member id would replace a running instance instead of detecting it.
+        clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
+        return new StoppedApplication(
+                settings.getString(StreamsConfig.APPLICATION_ID_CONFIG),
+                logs.apply(settings.bootstrapServers(), clients));
+    }
+
+    /** Like {@link #open}, but reaches an embedded log through the application's process if that has it open. */
+    public static StoppedApplication openEvenIfRunning(StreamsConfig settings, LogProvider logs) {
+        return open(settings, (address, clients) -> {
+            try {
+                return logs.open(address, clients);
+            } catch (LogInUseException running) { // a client with an application id claims the directory
+                return logs.open(
+                        address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG)));
+            }
+        });
+    }
+
+    /** Guards against a mistyped id. */
+    public void requireKnown(String address, String participle) {
+        if (!offsets().isEmpty()
+                || !Inventory.take(new Preflight(this, Set.of(), IllegalArgumentException::new), Set.of())
+                        .own()
+                        .names()
+                        .isEmpty()) {
+            return;
+        }
+        Set<String> ids = new TreeSet<>(log.topics().groupIds());
+        ids.remove(id);
+        List<String> closest = ids.stream()
+                .sorted(Comparator.comparingInt(
+                        other -> -Strings.commonPrefix(other, id).length()))
+                .limit(MAX_LISTED_IDS)
+                .toList();
+        throw new IllegalArgumentException("application " + id + " has no offsets and no internal topics at " + address
+                + ", so nothing was " + participle + ". Known application and group ids: " + closest
+                + (ids.size() > closest.size() ? " and " + (ids.size() - closest.size()) + " more" : ""));
+    }
+
+    /** Joins the group, which keeps instances from starting. */
+    public GroupMembership join(String participle) {
+        try {
+            return log.join(id);
+        } catch (GroupMaxSizeReachedException running) {
+            throw new GroupMaxSizeReachedException(
+                    "application " + id + " cannot be " + participle + " while it runs: " + running.getMessage());
+        }
+    }
+
+    /** Like {@link #join}, but returns null if an instance may run. */
+    public @Nullable GroupMembership joinIfStopped() {
+        try {
+            return log.join(id);
+        } catch (GroupMaxSizeReachedException | LogInUseException running) {
+            return null;
+        }
+    }
+
+    public Map<TopicPartition, OffsetAndMetadata> offsets() {
+        return log.topics().lastCommittedOffsets(id);
+    }
+
+    public DeploymentTopic deploymentTopic() {
+        return new DeploymentTopic(log, id);
+    }
+
+    public DeploymentImage readImage() {
+        return deploymentTopic().read();
+    }
+
+    /** Returns the topic that the application writes now for one of its outputs. */
+    public String writtenFor(String output, StreamsConfig config) {
+        return ShadowTopics.of(config)
+                .filter(names -> !readImage().isLive())
+                .map(names -> names.copyOf(output))
+                .orElse(output);
+    }
+
+    /** Refuses an application whose repair has not finished, and returns the image of any other. */
+    public DeploymentImage requireWholeState() {
+        DeploymentImage image = readImage();
+        Optional<RepairMark> mark = RepairMark.find(log.topics(), id, image.deployment());
+        if (mark.isPresent()) {
+            throw new InvalidConfigurationException(mark.get().explain(id));
+        }
+        return image;
+    }
+
+    /** Keeps a command from fencing a switch while the outputs are silent, and from changing the state that it has compared. */
+    public void requireNoSwitch() {
+        // The command's own check names a missing ACL, with all others.
+        DeploymentImage image = deploymentTopic().readIfAllowed();
+        image.drain()
+                .flatMap(Entry.Drain::cut)
+                .filter(cut -> image.retirement().isEmpty())
+                .ifPresent(cut -> {
+                    throw new InvalidConfigurationException("the switch to application " + cut.shadow()
+                            + " is unfinished. Wait for it, or run streamwright switch again, or with --cancel");
+                });
+    }
+
+    public Optional<RepairMark> unfinished() {
+        return RepairMark.find(log.topics(), id, readImage().deployment());
+    }
+
+    /**
+     * The other groups that read some topics.
+     *
+     * @param isComplete false if the ACLs may hide more of them
+     */
+    public record Readers(Multimap<String, String> topicsByGroup, boolean isComplete) {}
+
+    public Readers otherReaders(Set<String> topics) {
+        Multimap<String, String> readers = TreeMultimap.create();
+        boolean isComplete = topics.isEmpty() || log.topics().listsAllGroups();
+        for (String group : topics.isEmpty()
+                ? Set.<String>of()
+                : Sets.difference(log.topics().groupIds(), Set.of(id))) {
+            try {
+                log.topics().lastCommittedOffsets(group).forEach((partition, committed) -> {
+                    // A TopicWriter keeps its position at offset 0.
+                    if (committed.offset() > 0 && topics.contains(partition.topic())) {
+                        readers.put(group, partition.topic());
+                    }
+                });
+            } catch (GroupAuthorizationException refused) {
+                isComplete = false;
+            }
+        }
+        return new Readers(readers, isComplete);
+    }
+
+    /** Returns the id of a topic; empty if it has none or does not exist. */
+    public String topicId(String topic) {
+        try {
+            return Origin.textOf(log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID));
+        } catch (UnknownTopicOrPartitionException missing) {
+            return "";
+        }
+    }
+
+    /** Compares two results of {@link #topicId}. */
+    static boolean mayBeSame(String topicId, String other) {
+        return topicId.isEmpty() || other.isEmpty() || topicId.equals(other);
+    }
+
+    /** Returns false if a partition was truncated. Compaction loses no entry, and does not move the start offset. */
+    boolean hasStart(TopicPartition partition) {
+        return log.topics().startOffsets(Set.of(partition)).containsValue(0L);
+    }
+
+    /** Returns the id of the deployment topic; empty if it has none, does not exist or is hidden by the ACLs. */
+    public String deploymentId() {
+        String topic = DeploymentTopic.nameFor(id);
+        return log.topics().names().contains(topic) ? topicId(topic) : "";
+    }
+
+    /** Returns the partitions of those topics that exist. */
+    public Set<TopicPartition> partitionsOf(Set<String> topics) {
+        Set<TopicPartition> partitions = new HashSet<>();
+        log.topics()
+                .partitionCounts(topics)
+                .forEach((topic, count) ->
+                        IntStream.range(0, count).forEach(number -> partitions.add(new TopicPartition(topic, number))));
+        return partitions;
+    }
+
+    /** Describes an input whose present records may all be from before its growth. */
+    public GrownInput growthOf(String topic, int formerCount, boolean isHashed) {
+        return new GrownInput(
+                topic,
+                topicId(topic),
+                formerCount,
+                isHashed,
+                log.topics().endOffsets(partitionsOf(Set.of(topic))).entrySet().stream()
+                        .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
+                        .map(Map.Entry::getValue)
+                        .toList());
+    }
+
+    /** Returns whether the log has this very topic, and it has grown. */
+    public boolean hasGrown(GrownInput input) {
+        String presentId = topicId(input.topic());
+        return partitionsOf(Set.of(input.topic())).size() > input.formerCount()
+                && mayBeSame(input.topicId(), presentId);
+    }
+
+    /** Returns the rewind of a reset that moves inputs to these offsets. */
+    public Rewind rewindTo(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> committed = offsets();
+        Map<String, String> ids = new HashMap<>();
+        Map<TopicPartition, Rewind.Range> ranges = new HashMap<>();
+        offsets.forEach((partition, start) -> {
+            OffsetAndMetadata read = committed.get(partition);
+            long end = read == null ? Long.MAX_VALUE : read.offset(); // it may have expired
+            if (start < end) {
+                ranges.put(
+                        partition, new Rewind.Range(ids.computeIfAbsent(partition.topic(), this::topicId), start, end));
+            }
+        });
+        return new Rewind(
+                Rewind.NO_ENTRY,
+                ranges,
+                ranges.keySet().stream()
+                        .anyMatch(partition -> committed.isEmpty() || committed.containsKey(partition)));
+    }
+
+    /** Waits until the transactions of a crashed instance have ended in some internal topics, and in the group's offsets. */
+    public void awaitTransactions(Set<String> topics) {
+        Set<TopicPartition> partitions = partitionsOf(topics);
+        for (long waitedMs = 0; !isStable(partitions); waitedMs += POLL_MS) {
+            if (waitedMs >= LIMIT.toMillis()) {
+                throw new TimeoutException(
+                        "application " + id + " still has an open transaction in "
+                                + String.join(" or ", Sets.union(Set.of("__consumer_offsets"), topics))
+                                + ", so nothing was changed; try again when it has timed out. If it stays, let an administrator run: streamwright transactions --repair TOPIC");
+            }
+            Pause.forMs(POLL_MS);
+        }
+    }
+
+    private boolean isStable(Set<TopicPartition> partitions) {
+        try {
+            log.topics()
+                    .committedOffsets(
+                            id,
+                            partitionsOf(offsets().keySet().stream()
+                                    .map(TopicPartition::topic)
+                                    .collect(Collectors.toSet())));
+        } catch (UnstableOffsetCommitException pending) {
+            return false;
+        }
+        return partitions.isEmpty()
+                || log.topics().stableOffsets(partitions).equals(log.topics().endOffsets(partitions));
+    }
+
+    /** Opens the writer of all tools, which fences a running replay and ends the transaction of a tool that was killed. */
+    public TransactionalWriter openWriter() {
+        requireNoSwitch();
+        return openWriter(LIMIT);
+    }
+
+    public TransactionalWriter openWriter(Duration transactionTimeout) {
+        // Not the changelogs: a restore's last transaction writes none, and after an earlier one they are deleted
+        // again.
+        Set<String> written = new HashSet<>(Set.of(LedgerTopic.of(id).topic(), DeploymentTopic.nameFor(id)));
+        written.addAll(Inventory.topicsOf(offsets().keySet()));
+        return log.openWriter(
+                new WriterOptions(transactionalId(), transactionTimeout, LIMIT), written, Optional.of(id));
+    }
+
+    String transactionalId() {
+        return id + "-reset";
+    }
+
+    /** Commits, and waits for the outcome. */
+    public static CommitResult commit(TransactionalWriter writer) {
+        return await(writer.commit());
+    }
+
+    static <T extends @Nullable Object> T await(CompletableFuture<T> request) {
+        try {
+            return request.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof KafkaException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+
+    /**
+     * Returns the error with a message for users if another tool has taken over the writer, and otherwise unchanged. A
+     * multi-catch would link a superclass that old clients lack.
+     */
+    public static ApiException explainIfFenced(ApiException error, String message) {
+        if (error instanceof ProducerFencedException || error instanceof InvalidProducerEpochException) {
+            var explained = new ProducerFencedException(message);
+            explained.initCause(error);
+            return explained;
+        }
+        return error;
+    }
+}

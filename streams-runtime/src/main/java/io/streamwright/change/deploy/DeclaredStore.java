@@ -1,0 +1,149 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.StoreLocation;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.StoreContent;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.StoreRole;
+import io.streamwright.topology.SubTopology;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A store of the topology that is about to run, described for comparison with the stores of earlier runs.
+ *
+ * @param topic the changelog or source topic from which the store is restored; empty if logging is disabled
+ * @param inputs the partition count of each topic that the store's tasks read
+ * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
+ * @param outputs the topics without generated names that the results of the store's operators reach
+ */
+record DeclaredStore(
+        StoreSpec<?> spec,
+        StoreRole role,
+        StoreContent content,
+        String topic,
+        Map<String, Integer> inputs,
+        Set<String> sources,
+        Set<String> outputs,
+        Partitioning partitioning) {
+    /** Matches the number in a generated name. */
+    static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
+
+    /**
+     * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
+     * stores are omitted, because they depend only on their topics.
+     */
+    static SortedMap<String, DeclaredStore> allOf(
+            Blueprint topology, TaskLayout layout, KeyPaths paths, String applicationId) {
+        SortedMap<String, DeclaredStore> stores = new TreeMap<>();
+        var outputs = new StoreOutputs(topology, layout, applicationId);
+        for (SubTopology part : topology.subTopologies()) {
+            Map<String, Integer> inputs = layout.inputPartitions(other -> other.id() == part.id());
+            Set<String> sources = sourcesOf(inputs.keySet(), layout, applicationId);
+            for (String name : part.stores()) {
+                StoreNode node = Objects.requireNonNull(topology.stores().get(name));
+                String topic = node.changelog()
+                        .map(changelog -> changelog.resolve(applicationId))
+                        .orElse("");
+                // Other builders are refused when their task opens.
+                if (node.builder() instanceof SpecifiedStoreBuilder<?> builder
+                        && !(topic.isEmpty()
+                                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY)))) {
+                    stores.put(
+                            name,
+                            new DeclaredStore(
+                                    builder.spec(),
+                                    node.role(),
+                                    node.content(),
+                                    topic,
+                                    inputs,
+                                    sources,
+                                    outputs.of(node),
+                                    paths.ofStore(name)));
+                }
+            }
+        }
+        return stores;
+    }
+
+    private static Set<String> sourcesOf(Set<String> inputs, TaskLayout layout, String applicationId) {
+        Set<String> reached = new HashSet<>(inputs);
+        boolean hasGrown = true;
+        while (hasGrown) {
+            hasGrown = reached.addAll(layout.inputPartitions(part -> repartitionsTo(part, reached, applicationId))
+                    .keySet());
+        }
+        layout.internalTopics().forEach(topic -> reached.remove(topic.name()));
+        return reached;
+    }
+
+    private static boolean repartitionsTo(SubTopology part, Set<String> topics, String applicationId) {
+        return part.outputs().stream()
+                .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
+    }
+
+    StoreRecord toRecord(String topicId, String deploymentTopicId) {
+        return new StoreRecord(
+                role.shape(),
+                topic,
+                topicId,
+                deploymentTopicId,
+                inputs,
+                sources,
+                outputs,
+                RecordedSerdes.UNKNOWN,
+                Optional.of(partitioning),
+                Map.of(),
+                content.emitsOnClose(),
+                Map.of(),
+                false);
+    }
+
+    /** Finds the topics that the results of a store's operators reach. They tell unnamed operators of one kind apart. */
+    private static final class StoreOutputs {
+
+        private final SetMultimap<String, String> successors = HashMultimap.create();
+        private final SetMultimap<String, String> topicsByNode = HashMultimap.create();
+
+        StoreOutputs(Blueprint topology, TaskLayout layout, String applicationId) {
+
+            SetMultimap<String, String> readers = HashMultimap.create();
+            layout.tasks()
+                    .forEach(task -> task.inputs().forEach((input, source) -> readers.put(input.topic(), source)));
+            for (SubTopology part : topology.subTopologies()) {
+                part.nodes().forEach(node -> node.parents().forEach(parent -> successors.put(parent, node.name())));
+            }
+            for (SinkNode sink : topology.sinks()) {
+                sink.topic().ifPresent(topic -> topicsByNode.put(sink.name(), topic.resolve(applicationId)));
+            }
+            topicsByNode.forEach((node, topic) -> successors.putAll(node, readers.get(topic)));
+        }
+
+        /** Leaves out topics with generated names, which change together with those of the stores. */
+        Set<String> of(StoreNode store) {
+            return Streams.stream(Traverser.<String>forGraph(successors::get).breadthFirst(store.processors()))
+                    .flatMap(node -> topicsByNode.get(node).stream())
+                    .filter(topic ->
+                            !DeclaredStore.GENERATED_NUMBER.matcher(topic).find())
+                    .collect(Collectors.toSet());
+        }
+    }
+}

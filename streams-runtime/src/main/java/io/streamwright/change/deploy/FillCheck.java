@@ -1,0 +1,179 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
+import io.streamwright.Strictness;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.change.fill.FillPlan;
+import io.streamwright.control.Fill;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogTopics;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.RowKind;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopicRef;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds the fill with which a deployment starts: none, the recorded one, or a new one. Used for one check.
+ *
+ * @param before the recorded stores
+ */
+record FillCheck(
+        Blueprint topology,
+        TaskLayout layout,
+        String applicationId,
+        LogTopics topics,
+        Set<String> existing,
+        Map<String, StoreRecord> before,
+        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed) {
+
+    /** Returns the fill for the stores of the starting topology. */
+    Optional<RecordedFill> plan(
+            Map<String, StoreRecord> now,
+            Set<String> missingChangelogs,
+            AcceptedChanges accepted,
+            long nowMs,
+            DeploymentReport report) {
+        if (topology.tables().all().stream()
+                .noneMatch(table -> table.isDerived() && table.kind() != TableOperator.Kind.TO_STREAM)) {
+            return Optional.empty();
+        }
+        Optional<RecordedFill> unfinished =
+                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
+        Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
+        StoreChanges changes = changes(now, missingChangelogs);
+        if (unfinished.isPresent() && offsets().canContinue(unfinished.get(), topology)) {
+            // Its stores were judged when it began.
+            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
+            Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, unreported).targets);
+            return next.equals(former) ? unfinished : Optional.of(offsets().begin(next, topology, layout));
+        }
+        var choice = new FillChoice(topology, changes, former, report);
+        if (choice.targets.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<TopicPartition, Long> outdated = new HashMap<>();
+        for (String target : choice.targets) {
+            Map<TopicPartition, Long> ends = unreadEnds(topicsOf(target));
+            outdated.putAll(ends);
+            if (!ends.isEmpty()) {
+                choice.cleared.add(target); // that stage makes the fill wait for their readers
+            }
+        }
+        long lastId = committed.get().values().stream()
+                .mapToLong(offset -> FillPlan.lastIdIn(
+                        CommittedTime.decode(offset.metadata()).saved()))
+                .reduce(former.id(), Math::max);
+        var fill = new Fill(Math.max(nowMs, lastId + 1), choice.targets, choice.cleared, choice.quiet, outdated);
+        return Optional.of(offsets().begin(fill, topology, layout));
+    }
+
+    private FillOffsets offsets() {
+        return new FillOffsets(committed.get());
+    }
+
+    /**
+     * Returns whether no store needs the unread records of a topic that is no longer used. It must hold updates of tables, and
+     * no store that is kept may have moved to another topic.
+     */
+    boolean mayAbandon(String topic, Fill fill) {
+        boolean isOfTables = Optional.ofNullable(before.get(StoreRecord.nameOfTopic(applicationId, topic)))
+                .flatMap(recorded -> RecordedKinds.ofTopic(topic, recorded, List.of()))
+                .filter(EnumSet.of(RowKind.CHANGES, RowKind.REQUESTS, RowKind.RESPONSES)::contains)
+                .isPresent();
+        return isOfTables
+                && Sets.difference(before.keySet(), fill.targets()).stream()
+                        .flatMap(store -> topicsOf(store).stream())
+                        .allMatch(used -> before.containsKey(StoreRecord.nameOfTopic(applicationId, used)));
+    }
+
+    private List<String> topicsOf(String store) {
+        return topology.tables().ofStore(store).flatMap(TableOperator::topics).stream()
+                .flatMap(via -> via.readers().keySet().stream())
+                .map(topic -> TopicRef.internal(topic).resolve(applicationId))
+                .toList();
+    }
+
+    /** Kafka Streams and the first release kept no record, so the changelogs must tell which stores they had. */
+    private StoreChanges changes(Map<String, StoreRecord> now, Set<String> missingChangelogs) {
+        Multimap<String, String> consumed = consumed();
+        Map<String, StoreRecord> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
+        Set<String> written = Maps.filterValues(
+                        endsOf(unrecorded.values().stream()
+                                .filter(StoreRecord::hasOwnChangelog)
+                                .map(StoreRecord::topic)
+                                .toList()),
+                        end -> end > 0)
+                .keySet()
+                .stream()
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        Set<String> withRows = Maps.filterValues(unrecorded, store -> written.contains(store.topic()))
+                .keySet();
+        Set<String> added = new HashSet<>();
+        Set<String> doubtful = new HashSet<>();
+        Maps.filterKeys(unrecorded, name -> !withRows.contains(name)).forEach((name, store) -> {
+            boolean feedsRows = topology.tables().ofStore(name).stream()
+                    .flatMap(table -> topology.tables().behind(table).stream())
+                    .flatMap(table -> table.store().stream())
+                    .anyMatch(withRows::contains);
+            boolean isNew = store.topic().isEmpty()
+                    ? !before.isEmpty() || consumed.isEmpty()
+                    : missingChangelogs.contains(store.topic()) || !feedsRows;
+            (isNew ? added : doubtful).add(name);
+        });
+        return new StoreChanges(before, now, added, doubtful, consumed, existing, missingChangelogs);
+    }
+
+    /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */
+    private Multimap<String, String> consumed() {
+        Multimap<String, String> topicsBySource = HashMultimap.create();
+        layout.tasks()
+                .forEach(task -> task.inputs().forEach((input, source) -> {
+                    OffsetAndMetadata offset = committed.get().get(input);
+                    boolean restores = topology.storeRestoredFrom(input.topic(), applicationId)
+                            .isPresent();
+                    if (offset != null
+                            && offset.offset() > 0
+                            && (restores || !offset.metadata().isEmpty())) {
+                        topicsBySource.put(source, input.topic());
+                    }
+                }));
+        return topicsBySource;
+    }
+
+    private Map<TopicPartition, Long> unreadEnds(List<String> names) {
+        return Maps.filterEntries(
+                endsOf(names),
+                end -> end.getValue()
+                        > committed
+                                .get()
+                                .getOrDefault(end.getKey(), new OffsetAndMetadata(0))
+                                .offset());
+    }
+
+    private Map<TopicPartition, Long> endsOf(List<String> names) {
+        List<TopicPartition> partitions = layout.internalTopics().stream()
+                .filter(topic -> names.contains(topic.name()) && existing.contains(topic.name()))
+                .flatMap(topic -> IntStream.range(0, topic.partitions())
+                        .mapToObj(number -> new TopicPartition(topic.name(), number)))
+                .toList();
+        return partitions.isEmpty() ? Map.of() : topics.endOffsets(partitions);
+    }
+}

@@ -1,0 +1,332 @@
+package io.streamwright.change.deploy;
+
+import static io.streamwright.change.deploy.AcceptedChanges.Kind.OUTDATED;
+
+import com.google.common.collect.Sets;
+import io.streamwright.change.fill.FillPlan;
+import io.streamwright.control.Fill;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.RowKind;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TableOperator.Kind;
+import io.streamwright.topology.Tables;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which stores a deployment fills.
+ *
+ * <p><b>Rule: a store that is fed only by tables is built from them, unless it has had all updates of those same tables.</b> So
+ * that applies to a new store, to one that returns, and to those behind them. But nothing has changed behind a store that only
+ * materializes an existing operator. And a store is never cleared if it may have more than its tables can give.
+ *
+ * <p>Each cause is a change of the stores, so the group has no instance of the previous topology. Used for one check.
+ */
+final class FillChoice {
+    final Set<String> targets = new HashSet<>();
+    final Set<String> cleared = new HashSet<>();
+    final Set<String> quiet = new HashSet<>();
+
+    private final Blueprint topology;
+    private final Tables tables;
+    private final Flow flow;
+    private final Map<String, Ancestry> ancestries;
+    private final StoreChanges changes;
+    private final Fill unfinished;
+    private final DeploymentReport report;
+
+    /** Makes the choice. The targets of {@code unfinished} start over. */
+    FillChoice(Blueprint topology, StoreChanges changes, Fill unfinished, DeploymentReport report) {
+        this.topology = topology;
+        this.tables = topology.tables();
+        this.flow = new Flow(topology);
+        this.ancestries = Ancestry.of(tables);
+        this.changes = changes;
+        this.unfinished = unfinished;
+        this.report = report;
+        var names = new FillPlan(topology, Fill.NONE);
+        for (TableOperator table : tables.all()) {
+            String name = names.nameOf(table);
+            if (!table.isDerived() || name.isEmpty() || report.accepts(OUTDATED, name)) {
+                continue;
+            }
+            if (table.kind() == Kind.TO_STREAM) {
+                chooseOutput(table, name);
+            } else if (table.isBuffer()) {
+                chooseBuffer(table, name);
+            } else if (changes.isDescribed(name)) {
+                chooseStore(table, name);
+            }
+        }
+    }
+
+    private void chooseStore(TableOperator table, String name) {
+        boolean isWhole = isWhole(table);
+        if (isWhole ? !isOutdated(table, name) : changes.isNew(name) && !mayHaveRows(table)) {
+            if (changes.doubtful().contains(name) && table.isLocal() && !table.usesState()) {
+                targets.add(name); // which changes nothing if it was whole
+                quiet.add(name);
+            }
+            return;
+        }
+        if (tables.feedOf(table).isEmpty()) {
+            reportMissingRows(table, name);
+            return;
+        }
+        if (mustStay(table)) {
+            // Fills, edits and punctuations change tables without any input.
+            refuseRebuild(table, isWhole ? "the tables before it have changed" : "it is used again after a removal");
+            return;
+        }
+        boolean isQuiet = !isWhole && onlyMaterializes(table, name);
+        List<TableOperator> staying = tables.behind(table).stream()
+                .filter(other -> isWhole(other) && mustStay(other))
+                .toList();
+        if (!isQuiet && !staying.isEmpty()) {
+            staying.forEach(other -> refuseRebuild(other, "it would get the rows of store " + name + " a second time"));
+            if (!table.isLocal() || isWhole) {
+                report.warning("store " + name + " is not filled, because a store behind it is kept as it is");
+                return;
+            }
+            isQuiet = true;
+        }
+        targets.add(name);
+        if (isQuiet) {
+            quiet.add(name);
+        } else {
+            keptStoresOf(flow.from(table.node()))
+                    .forEach(store -> report.warning("store " + store.name() + " reads the updates of store " + name
+                            + " as a stream, and so also gets those of its fill"));
+        }
+        if (!changes.isNew(name) || changes.mayHaveLocalRows(name)) {
+            cleared.add(name);
+        }
+    }
+
+    /** An empty buffer stands for a table whose updates are all emitted. That is wrong only for windows that are open. */
+    private void chooseBuffer(TableOperator buffer, String name) {
+        boolean isNew = changes.isNew(name)
+                || (unfinished.targets().contains(name) && !unfinished.cleared().contains(name));
+        List<TableOperator> stores = stored(tables.behind(buffer)).toList();
+        if (isNew) {
+            if (buffer.kind() == Kind.FINAL_RESULTS
+                    && mayHaveRows(buffer)
+                    && !stores.isEmpty()
+                    && stores.stream().noneMatch(this::isWhole)) {
+                targets.add(name);
+            }
+        } else if (changes.isDescribed(name) && (!isWhole(buffer) || isOutdated(buffer, name))) {
+            targets.add(name);
+            cleared.add(name);
+        }
+    }
+
+    /** A join without a store is new if one of its tables has never reached its outputs. */
+    private void chooseOutput(TableOperator stream, String name) {
+        Set<String> reached = flow.from(stream.node());
+        List<String> outputs = topology.outputsOf(reached);
+        boolean isNew = stored(tables.before(stream))
+                .map(FillChoice::storeOf)
+                .anyMatch(store -> changes.reachedNoneOf(store, outputs));
+        if (!outputs.isEmpty()
+                && (isNew || awaitsRows(stream))
+                && keptStoresOf(reached).findAny().isEmpty()) {
+            targets.add(name);
+        }
+    }
+
+    /** Returns whether the unfinished fill owes rows to a stream's outputs, directly or through a store that is now removed. */
+    private boolean awaitsRows(TableOperator stream) {
+        List<String> outputs = topology.outputsOf(flow.from(stream.node()));
+        return Sets.difference(unfinished.targets(), unfinished.quiet()).stream()
+                .anyMatch(target ->
+                        target.equals(FillPlan.nameOfOutputs(outputs)) || changes.removesWriterOf(target, outputs));
+    }
+
+    /** Returns whether a table has a store that the previous deployment kept up to date. */
+    private boolean isWhole(TableOperator table) {
+        return table.store()
+                .filter(store -> changes.isKept(store) && !unfinished.targets().contains(store))
+                .isPresent();
+    }
+
+    private boolean mayHaveRows(TableOperator table) {
+        return tables.before(table).stream()
+                .anyMatch(other -> other.store().map(changes::mayHaveRows).orElseGet(() -> isConsumedSource(other)));
+    }
+
+    private boolean isConsumedSource(TableOperator table) {
+        return table.kind() == Kind.SOURCE
+                && flow.to(Set.of(table.node())).stream().anyMatch(changes::hasConsumed);
+    }
+
+    private void reportMissingRows(TableOperator table, String name) {
+        if (changes.isNew(name)
+                && changes.lacksChangelog(name)
+                && tables.before(table).stream().anyMatch(this::isConsumedSource)) {
+            report.incompatible(
+                    OUTDATED,
+                    name,
+                    "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as,"
+                            + " and restore it from its topic with topology.optimization=reuse.ktable.source.topics");
+        }
+    }
+
+    private boolean isOutdated(TableOperator table, String name) {
+        if (followsRebuild(table) || changes.mayHaveChangedHands(name)) {
+            return true;
+        }
+        Ancestry now = ancestryOf(table);
+        Optional<Ancestry> other = changes.ancestryOf(name)
+                .filter(old -> !old.operators().equals(now.operators())
+                        || Sets.symmetricDifference(old.stores(), now.stores()).stream()
+                                .anyMatch(changes::isKept));
+        if (other.isPresent()
+                && Sets.symmetricDifference(other.get().stores(), now.stores()).stream()
+                        .anyMatch(changes::isAddedOrRemoved)) {
+            return true;
+        }
+        if (!table.isBuffer()
+                && (other.isPresent() || tables.before(table).stream().anyMatch(this::startsEmpty))) {
+            report.warning("store " + name
+                    + " keeps its rows, although the tables before it have changed. Rename it to rebuild it");
+        }
+        return false;
+    }
+
+    private boolean startsEmpty(TableOperator table) {
+        return !table.isDerived()
+                && table.store()
+                        .filter(store -> changes.isNew(store) && !changes.mayHaveRows(store))
+                        .isPresent();
+    }
+
+    private boolean followsRebuild(TableOperator table) {
+        return stored(tables.before(table))
+                .filter(other -> !other.isBuffer())
+                .map(FillChoice::storeOf)
+                .anyMatch(store -> targets.contains(store) && !quiet.contains(store));
+    }
+
+    /** Returns whether a store's operator has run before without it, as shown by its subscriptions or by what exists behind it. */
+    private boolean onlyMaterializes(TableOperator table, String name) {
+        if (table.topics().isPresent()
+                || followsRebuild(table)
+                || table.timeToLiveMs().isPresent()
+                || changes.mayReplaceAnother(name, ancestryOf(table))
+                || (unfinished.targets().contains(name) && !unfinished.quiet().contains(name))) {
+            return false;
+        }
+        List<TableOperator> whole =
+                tables.behind(table).stream().filter(this::isWhole).toList();
+        if (whole.isEmpty()) {
+            if (tables
+                    .behind(
+                            table,
+                            other -> other.kind() == Kind.TRANSFORMATION
+                                    && other.store().isEmpty())
+                    .stream()
+                    .anyMatch(other -> other.kind() == Kind.TO_STREAM && awaitsRows(other))) {
+                return false;
+            }
+            return table.kind() == Kind.FOREIGN_KEY_JOIN
+                    ? tables.parentsOf(table).stream().allMatch(this::isWhole)
+                    : aloneFeedsWhatExists(table);
+        }
+        // Updates overtake rows that come through topics, and would then lack their old values.
+        return table.isLocal()
+                && whole.stream()
+                        .anyMatch(other -> changes.ancestryOf(storeOf(other))
+                                .map(Ancestry::operators)
+                                .equals(Optional.of(ancestryOf(other).operators())));
+    }
+
+    private boolean aloneFeedsWhatExists(TableOperator table) {
+        Set<String> beside = flow.around(table.node());
+        Set<String> own = Sets.difference(flow.from(table.node()), beside);
+        List<String> shared = topology.outputsOf(beside);
+        List<String> before = stored(tables.before(table))
+                .map(FillChoice::storeOf)
+                .filter(store -> !quiet.contains(store))
+                .toList();
+        return keptStoresOf(own).findAny().isPresent()
+                || topology.outputsOf(own).stream()
+                        .anyMatch(output -> !shared.contains(output)
+                                && before.stream().allMatch(store -> changes.reached(store, output)));
+    }
+
+    /** Returns the existing stores that some nodes write from streams. */
+    private Stream<StoreNode> keptStoresOf(Set<String> nodes) {
+        return topology.stores().values().stream()
+                .filter(store -> changes.isKept(store.name())
+                        && tables.ofStore(store.name())
+                                .map(table -> !table.isDerived() && nodes.contains(table.node()))
+                                .orElseGet(() -> !Collections.disjoint(nodes, store.processors())));
+    }
+
+    private boolean mustStay(TableOperator table) {
+        String name = storeOf(table);
+        return !table.isBuffer()
+                && !changes.isNew(name)
+                && !unfinished.targets().contains(name)
+                && (report.accepts(OUTDATED, name) || lossByRebuild(table).isPresent());
+    }
+
+    private Optional<String> lossByRebuild(TableOperator table) {
+        StoreNode store = nodeOf(table);
+        if (store.role().kind() == RowKind.VERSIONS) {
+            return Optional.of("its older versions");
+        }
+        if (topology.nodes(store.processors()).stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor
+                        && !processor.work().isBuiltIn())) {
+            return Optional.of("what processors have written to it");
+        }
+        if (table.usesState()) {
+            return Optional.of("the results of a transformer with state");
+        }
+        if (tables.before(table).stream().anyMatch(this::startsEmpty) && changes.mayRemoveRootOf(store.name())) {
+            return Optional.of("the rows of a renamed store before it, which starts empty");
+        }
+        return stored(tables.before(table))
+                .filter(other -> !other.isBuffer())
+                .map(this::nodeOf)
+                .filter(other -> other.content().windows().isPresent()
+                        || other.changelog().isEmpty())
+                .findFirst()
+                .map(other -> "the rows that store " + other.name() + " no longer has");
+    }
+
+    private void refuseRebuild(TableOperator table, String cause) {
+        report.incompatible(
+                OUTDATED,
+                storeOf(table),
+                cause + ", and a rebuild would lose " + lossByRebuild(table).orElseThrow()
+                        + ". Revert the change, or rename this store too");
+    }
+
+    private Ancestry ancestryOf(TableOperator table) {
+        return Objects.requireNonNull(ancestries.get(table.node()));
+    }
+
+    private StoreNode nodeOf(TableOperator table) {
+        return Objects.requireNonNull(topology.stores().get(storeOf(table)));
+    }
+
+    private static Stream<TableOperator> stored(List<TableOperator> operators) {
+        return operators.stream().filter(table -> table.store().isPresent());
+    }
+
+    private static String storeOf(TableOperator table) {
+        return table.store().orElseThrow();
+    }
+}

@@ -1,0 +1,94 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.StoreRole;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds out whether a store's input was processed while the topology lacked the store. The record of an orphaned store notes
+ * the sum of each input's committed offsets.
+ *
+ * @param before the recorded stores
+ */
+record MissedInput(
+        Blueprint topology,
+        TaskLayout layout,
+        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
+        Map<String, StoreRecord> before) {
+    private static final String STOPPED_AT = "stopped.at";
+
+    StoreRecord orphan(StoreRecord store) {
+        return store.isOrphaned()
+                ? store
+                : store.orphaned()
+                        .noting(
+                                STOPPED_AT,
+                                inputsOf(store).stream().map(this::positionOf).toList());
+    }
+
+    /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
+    Optional<String> conflict(String name, StoreRecord orphan) {
+        StoreNode store = Objects.requireNonNull(topology.stores().get(name));
+        // Records that only wait in a store do not become outdated.
+        if (!store.hasOwnChangelog()
+                || store.role().kind().pendingWork().isPresent()
+                || orphan.shape().equals(StoreRole.WITH_DUPLICATES)) {
+            return Optional.empty();
+        }
+        String remedy = store.content().tableTopic().isPresent()
+                ? "Restore it from that topic with topology.optimization=reuse.ktable.source.topics"
+                : "Rename it so that it starts empty, or restore a savepoint from before it was removed";
+        return Sets.intersection(inputsOf(orphan), topicsReaching(store)).stream()
+                .filter(topic -> wasRead(topic, orphan))
+                .findFirst()
+                .map(topic -> "it is used again, but lacks the records of topic " + topic
+                        + " that were processed without it. " + remedy);
+    }
+
+    private boolean wasRead(String topic, StoreRecord orphan) {
+        return orphan.notes().containsKey(STOPPED_AT)
+                ? !orphan.noted(STOPPED_AT).contains(positionOf(topic))
+                // An earlier release has noted no offsets.
+                : before.values().stream()
+                        .anyMatch(other -> other.isStore()
+                                && !other.isOrphaned()
+                                && other.sources().contains(topic));
+    }
+
+    /** Leaves out the inputs of the joins that only look a table up. */
+    private Set<String> topicsReaching(StoreNode store) {
+        Set<String> writers = topology.tables()
+                .ofStore(store.name())
+                .map(table -> Set.of(table.node()))
+                .orElse(store.processors());
+        Set<String> nodes = new Flow(topology).to(writers);
+        return layout.tasks().stream()
+                .flatMap(task -> Maps.filterValues(task.inputs(), nodes::contains).keySet().stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> inputsOf(StoreRecord store) {
+        return Sets.union(store.sources(), store.inputs().keySet());
+    }
+
+    private String positionOf(String topic) {
+        return topic + ":"
+                + Maps.filterKeys(committed.get(), input -> input.topic().equals(topic)).values().stream()
+                        .mapToLong(OffsetAndMetadata::offset)
+                        .sum();
+    }
+}

@@ -1,0 +1,177 @@
+package io.streamwright.change.deploy;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.topology.RepartitionTopic;
+import io.streamwright.topology.RowKind;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a changed topology abandons no pending work. Its input is committed, so its results would never come.
+ *
+ * <p>Only the deployment that makes a change is checked, since an earlier one may have accepted a loss.
+ */
+record PendingWorkCheck(LogClient log, String applicationId) {
+    /** They take about 30 MB of heap. */
+    private static final int MAX_FOLLOWED_KEYS = 500_000;
+
+    /**
+     * Reports a store of the previous deployment if it would lose pending work.
+     *
+     * @param before the stores that the previous deployment used
+     * @param now those of the topology that is starting
+     */
+    void verify(String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now, DeploymentReport report) {
+        changeOf(name, before, now)
+                .ifPresent(change -> workIn(name, requireNonNull(before.get(name)))
+                        .ifPresent(work -> report.abandoned(name, work, change)));
+    }
+
+    private static Optional<String> changeOf(
+            String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now) {
+        StoreRecord old = requireNonNull(before.get(name));
+        StoreRecord next = now.get(name);
+        if (next == null) {
+            return Optional.of(
+                    "is no longer in the topology. Keep its operator, and name it so that the store keeps this name");
+        }
+        if (old.emitsOnClose() && !next.emitsOnClose()) {
+            return Optional.of("its aggregation would emit only those that change again. Keep the emit strategy");
+        }
+        Set<String> peersBefore = peersOf(name, old, before);
+        Set<String> peersNow = peersOf(name, old, now);
+        Optional<String> evidence = peersBefore.equals(peersNow)
+                ? peersNow.stream()
+                        .filter(peer -> !writesLike(old, next)
+                                && !writesLike(old, before.get(peer))
+                                && writesLike(old, now.get(peer)))
+                        .findFirst()
+                        .map(peer -> "the operator that writes " + old.outputs() + " now has store " + peer)
+                : Optional.of(peersBefore + " became " + peersNow);
+        return evidence.map(change -> "its generated name may have passed to another operator: " + change
+                + ". Give the former operators their old names and new operators names of their own");
+    }
+
+    private static boolean writesLike(StoreRecord store, @Nullable StoreRecord other) {
+        return other != null && store.outputs().equals(other.outputs());
+    }
+
+    /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
+    static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
+        Set<String> peers = new TreeSet<>(Set.of(name));
+        String pattern = withoutNumber(name);
+        all.forEach((other, record) -> {
+            if (withoutNumber(other).equals(pattern) && !Collections.disjoint(store.sources(), record.sources())) {
+                peers.add(other);
+            }
+        });
+        return peers;
+    }
+
+    private static String withoutNumber(String name) {
+        return DeclaredStore.GENERATED_NUMBER.matcher(name).replaceAll("#");
+    }
+
+    private Optional<RowKind> workIn(String name, StoreRecord store) {
+        // Earlier releases recorded no emit strategy, but committed how far they had closed the windows.
+        boolean emitsOnClose = store.emitsOnClose()
+                || log.topics().lastCommittedOffsets(applicationId).values().stream()
+                        .anyMatch(offset -> CommittedTime.decode(offset.metadata())
+                                .closings()
+                                .containsKey(name));
+        return RecordedKinds.candidates(name, store).stream()
+                .filter(kind -> kind.pendingWork().isPresent() || (emitsOnClose && kind.windowBytes() > 0))
+                .filter(kind -> hasLiveRows(store.topic(), kind))
+                .findFirst();
+    }
+
+    boolean hasLiveRows(String changelog, RowKind kind) {
+        return log.topics().stableOffsets(RowSample.partitionsOf(log, changelog)).entrySet().stream()
+                .anyMatch(end -> LiveRows.existIn(
+                        visitor -> CommittedScan.scan(log, end.getKey(), end.getValue(), visitor),
+                        kind,
+                        MAX_FOLLOWED_KEYS));
+    }
+
+    Map<TopicPartition, OffsetAndMetadata> committedOffsets(String topic) {
+        return Maps.filterKeys(
+                log.topics().lastCommittedOffsets(applicationId),
+                partition -> partition.topic().equals(topic));
+    }
+
+    /** Returns whether a repartition topic has unread records, or an open transaction that may hide some. */
+    boolean hasUnreadRecords(String topic) {
+        Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets(topic);
+        List<TopicPartition> partitions = RowSample.partitionsOf(log, topic);
+        Map<TopicPartition, Long> stable = log.topics().stableOffsets(partitions);
+        return !stable.equals(log.topics().endOffsets(partitions))
+                || partitions.stream().anyMatch(partition -> {
+                    OffsetAndMetadata read = committed.get(partition);
+                    long endOffset = requireNonNull(stable.get(partition));
+                    return !CommittedScan.scan(
+                            log, partition, read == null ? 0 : read.offset(), endOffset, record -> false);
+                });
+    }
+
+    /**
+     * Checks that a repartition topic can be abandoned when its aggregation starts or stops combining. It must have no unread
+     * records. And no operator may still wait for older ones: its time is committed with the topic's offsets, and without
+     * those it continues from its newest record.
+     *
+     * <p>It is checked only until its successor has run, because its offsets expire afterwards.
+     *
+     * @param former a topic that the topology does not use
+     * @param before the stores of the previous deployment
+     */
+    void verifyCombining(
+            String former,
+            TaskLayout layout,
+            Set<String> existing,
+            Map<String, StoreRecord> before,
+            DeploymentReport report) {
+        for (TopicSpec successor : layout.internalTopics()) {
+            String name = successor.name();
+            boolean replaces = RepartitionTopic.combined(former).equals(name)
+                    || RepartitionTopic.combined(name).equals(former);
+            if (!replaces
+                    || (existing.contains(name)
+                            && before.values().stream()
+                                    .noneMatch(store -> store.inputs().containsKey(former)))) {
+                continue;
+            }
+            if (hasUnreadRecords(former)) {
+                report.replacedTooEarly(
+                        former, name, "it has unread records or an open transaction", DeploymentReport.DRAIN);
+            } else if (committedOffsets(former).values().stream()
+                    .anyMatch(offset -> waitsForOlderRecords(offset, before.keySet()))) {
+                report.replacedTooEarly(
+                        former,
+                        name,
+                        "event time behind it still waits for older records",
+                        "stop the producers of the input, run the previous version without a drain until its lag has been 0 for 10 s plus"
+                                + " watermark.idle.ms, stop it, and then start this one");
+            }
+        }
+    }
+
+    private static boolean waitsForOlderRecords(OffsetAndMetadata committed, Set<String> stores) {
+        CommittedTime time = CommittedTime.decode(committed.metadata());
+        return stores.stream()
+                .anyMatch(store -> time.saved().get("clock/" + store, Long.MAX_VALUE) < time.partitionTime());
+    }
+}

@@ -1,0 +1,147 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import io.streamwright.control.StoreRecord;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Which stores a deployment keeps, adds and removes. A store that is neither kept nor new returns.
+ *
+ * @param before the recorded stores
+ * @param now those of the starting topology whose rows survive a restart
+ * @param added those without a record or rows in a changelog
+ * @param doubtful such stores that count as kept, because the application may have run with them and without a record
+ * @param consumed the source nodes with a committed offset above 0, and their topics
+ * @param missingChangelogs those that did not exist when this deployment began
+ */
+record StoreChanges(
+        Map<String, StoreRecord> before,
+        Map<String, StoreRecord> now,
+        Set<String> added,
+        Set<String> doubtful,
+        Multimap<String, String> consumed,
+        Set<String> existingTopics,
+        Set<String> missingChangelogs) {
+
+    boolean isDescribed(String store) {
+        return now.containsKey(store);
+    }
+
+    boolean isNew(String store) {
+        return added.contains(store);
+    }
+
+    boolean isKept(String store) {
+        return isDescribed(store)
+                && !isNew(store)
+                && recorded(store).filter(StoreRecord::isOrphaned).isEmpty();
+    }
+
+    boolean isAddedOrRemoved(String store) {
+        return isDescribed(store) ? !isKept(store) : before.containsKey(store);
+    }
+
+    /** Returns whether a store may have rows when its task opens, also from a source topic that restores it. */
+    boolean mayHaveRows(String store) {
+        StoreRecord next = now.get(store);
+        return next != null && (!isNew(store) || consumed.containsValue(next.topic()));
+    }
+
+    /** The record forgets a store without a changelog when it is removed, but its files stay. */
+    boolean mayHaveLocalRows(String store) {
+        return Objects.requireNonNull(now.get(store)).topic().isEmpty();
+    }
+
+    boolean lacksChangelog(String store) {
+        return !existingTopics.contains(Objects.requireNonNull(now.get(store)).topic());
+    }
+
+    boolean hasConsumed(String sourceNode) {
+        return consumed.containsKey(sourceNode);
+    }
+
+    Optional<Ancestry> ancestryOf(String store) {
+        return recorded(store).flatMap(Ancestry::in);
+    }
+
+    /** Returns whether the results of a store are known to have reached a topic. */
+    boolean reached(String store, String output) {
+        return isKept(store)
+                && recorded(store).filter(old -> old.outputs().contains(output)).isPresent();
+    }
+
+    /** Returns whether they are known to have reached none of some topics. Records without a partitioning may lack the outputs. */
+    boolean reachedNoneOf(String store, List<String> outputs) {
+        if (isNew(store) && mayHaveRows(store)) { // from its source topic, perhaps in place of another store
+            return !before.isEmpty()
+                    && Maps.filterValues(before, StoreRecord::isStore).keySet().stream()
+                            .allMatch(old -> reachedNoneOf(old, outputs));
+        }
+        return recorded(store)
+                .filter(old -> old.partitioning().isPresent() && Collections.disjoint(old.outputs(), outputs))
+                .isPresent();
+    }
+
+    /** Returns whether this deployment removes a store whose results reached one of some topics. */
+    boolean removesWriterOf(String store, List<String> outputs) {
+        StoreRecord old = removed().get(store);
+        return old != null && !Collections.disjoint(old.outputs(), outputs);
+    }
+
+    /** Returns whether a store that this deployment removes may have been the same operator's. */
+    boolean mayReplaceAnother(String store, Ancestry ancestry) {
+        Set<String> sources = Objects.requireNonNull(now.get(store)).sources();
+        return removed().values().stream()
+                .filter(old -> !Collections.disjoint(old.sources(), sources))
+                .anyMatch(old -> Ancestry.in(old)
+                        .map(its -> its.operators().equals(ancestry.operators()))
+                        .orElse(true));
+    }
+
+    /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
+    boolean mayRemoveRootOf(String store) {
+        return Maps.filterValues(removed(), old -> Ancestry.in(old).isEmpty()).keySet().stream()
+                .anyMatch(root -> ancestryOf(store)
+                        .map(old -> old.stores().contains(root))
+                        .orElse(true));
+    }
+
+    /**
+     * Returns whether a generated name may have passed to another operator. That takes a store of the same kind that is added or
+     * removed, and outputs that do not tell the two apart.
+     */
+    boolean mayHaveChangedHands(String store) {
+        StoreRecord next = Objects.requireNonNull(now.get(store));
+        StoreRecord old = before.getOrDefault(store, next);
+        Map<String, StoreRecord> changed = new HashMap<>(removed());
+        // Without a record, an empty changelog may be that of a store that has had no row yet.
+        changed.putAll(Maps.filterEntries(
+                now,
+                peer -> !isKept(peer.getKey())
+                        && (!before.isEmpty()
+                                || missingChangelogs.contains(peer.getValue().topic()))));
+        return Maps.filterKeys(changed, PendingWorkCheck.peersOf(store, old, changed)::contains).values().stream()
+                .anyMatch(peer -> !next.outputs().containsAll(old.outputs())
+                        || (peer.outputs().equals(old.outputs())
+                                && Ancestry.in(peer).equals(Ancestry.in(next))));
+    }
+
+    private Map<String, StoreRecord> removed() {
+        return Maps.filterEntries(
+                before,
+                old -> !isDescribed(old.getKey())
+                        && old.getValue().isStore()
+                        && !old.getValue().isOrphaned());
+    }
+
+    private Optional<StoreRecord> recorded(String store) {
+        return Optional.ofNullable(before.get(store));
+    }
+}

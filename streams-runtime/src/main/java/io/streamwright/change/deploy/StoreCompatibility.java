@@ -1,0 +1,150 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Maps;
+import io.streamwright.assign.PartitionChanges;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogTopics;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a store can safely reuse the state that earlier runs of the application left under its name.
+ * Thread-safe.
+ */
+final class StoreCompatibility {
+    private final LogTopics topics;
+    private final String applicationId;
+    private final Set<String> existingTopics;
+    private final Map<String, Integer> inputs;
+
+    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, TaskLayout layout) {
+        this.topics = topics;
+        this.applicationId = applicationId;
+        this.existingTopics = existingTopics;
+        this.inputs = layout.inputPartitions(any -> true);
+    }
+
+    /**
+     * Returns why the store would give wrong results with its existing state, with a remedy; empty if it is compatible.
+     *
+     * @param before the store's description from an earlier run; null if the store is new, or was written by a version
+     *     that saved no descriptions
+     * @param now its description in the topology that is starting
+     */
+    Optional<String> conflict(DeclaredStore store, @Nullable StoreRecord before, StoreRecord now) {
+        if (before == null) {
+            return missingRows(store, now);
+        }
+        if (hasLostChangelog(before, now)) {
+            return !before.isOrphaned() && hasProcessed(now.sources())
+                    ? Optional.of("its changelog " + now.topic()
+                            + " was deleted or recreated, but the input offsets were kept")
+                    : missingRows(store, now);
+        }
+        return changedShape(before, now)
+                .or(() -> changedOwner(store, before, now))
+                .or(() -> changedPartitions(before, now))
+                .or(() -> changedTopic(before, now));
+    }
+
+    private Optional<String> missingRows(DeclaredStore store, StoreRecord now) {
+        return store.content()
+                .tableTopic()
+                .filter(source ->
+                        now.hasOwnChangelog() && !existingTopics.contains(now.topic()) && hasProcessed(Set.of(source)))
+                .map(source -> "its changelog does not exist, so the table would lack the rows of topic " + source
+                        + " that were already consumed. If it was renamed, give it its old name; or restore it from that topic with"
+                        + " topology.optimization=reuse.ktable.source.topics");
+    }
+
+    private boolean hasLostChangelog(StoreRecord before, StoreRecord now) {
+        boolean isRecreated = !before.topicId().isEmpty()
+                && before.writtenTo().equals(now.writtenTo())
+                && !before.topicId().equals(now.topicId());
+        return now.hasOwnChangelog()
+                && now.topic().equals(before.topic())
+                && (isRecreated || !existingTopics.contains(now.topic()));
+    }
+
+    private static Optional<String> changedShape(StoreRecord before, StoreRecord now) {
+        return before.shape().equals(now.shape())
+                ? Optional.empty()
+                : Optional.of("it was a " + before.shape() + " and is now a " + now.shape()
+                        + ". Revert that, or rename the store to start it empty");
+    }
+
+    private Optional<String> changedOwner(DeclaredStore store, StoreRecord before, StoreRecord now) {
+        // If the old sources are no longer read, the input topic was replaced on purpose.
+        boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
+                && !Collections.disjoint(before.sources(), inputs.keySet());
+        return hasMoved
+                        && DeclaredStore.GENERATED_NUMBER
+                                .matcher(store.spec().name())
+                                .find()
+                ? Optional.of("its generated name belonged to an operator on " + before.sources()
+                        + " and now belongs to one on " + now.sources()
+                        + ". Give each store its old name with Materialized.as")
+                : Optional.empty();
+    }
+
+    private static Optional<String> changedPartitions(StoreRecord before, StoreRecord now) {
+        return Maps.difference(before.inputs(), now.inputs()).entriesDiffering().entrySet().stream()
+                .findFirst()
+                .map(input -> "topic " + input.getKey() + " went from "
+                        + input.getValue().leftValue() + " to "
+                        + input.getValue().rightValue()
+                        + " partitions, so its keys no longer reach the tasks that hold their state. "
+                        + PartitionChanges.REMEDY);
+    }
+
+    private Optional<String> changedTopic(StoreRecord before, StoreRecord now) {
+        if (before.grown().containsKey(now.topic())) {
+            return Optional.of("topic " + now.topic()
+                    + " was rescaled, so the table cannot be restored from it. Set topology.optimization without reuse.ktable.source.topics,"
+                    + " for example to merge.repartition.topics,single.store.self.join");
+        }
+        if (now.topic().isEmpty()
+                || now.topic().equals(before.topic())
+                || (!now.hasOwnChangelog() && isComplete(now.topic(), before))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                before.topic().isEmpty()
+                        ? "it had no changelog, so topic " + now.topic() + " lacks its rows. Disable logging again"
+                        : "it was restored from topic " + before.topic() + " and would now be restored from "
+                                + now.topic()
+                                + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition."
+                                + " errors.skip.scope=record also gives source tables changelogs of their own, if it is passed to StreamsBuilder.build");
+    }
+
+    /** Returns whether a source topic still has all records from which the store was built. */
+    private boolean isComplete(String source, StoreRecord before) {
+        return before.inputs().containsKey(source)
+                && topics.startOffsets(partitionsOf(source)).values().stream().allMatch(offset -> offset == 0);
+    }
+
+    /**
+     * Returns whether a task, rather than a reset tool, committed a positive offset for one of the topics. Tasks commit
+     * their stream time as offset metadata, here and in Kafka Streams; tools commit no metadata.
+     */
+    private boolean hasProcessed(Set<String> sources) {
+        return Maps.filterKeys(topics.lastCommittedOffsets(applicationId), input -> sources.contains(input.topic()))
+                .values()
+                .stream()
+                .anyMatch(committed ->
+                        committed.offset() > 0 && !committed.metadata().isEmpty());
+    }
+
+    private List<TopicPartition> partitionsOf(String topic) {
+        return IntStream.range(0, inputs.getOrDefault(topic, 0))
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
+    }
+}

@@ -1,0 +1,48 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Sets;
+import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.control.Fill;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.store.RowEdits;
+import io.streamwright.topology.RowKind;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Decides for which stores the tasks open a store of {@link RowEdits}. Once that is empty, the next start orphans it. */
+record WaitingEdits(PendingWorkCheck pending, Fill fill) {
+    /**
+     * Returns the descriptions of the stores of edits that are still needed, by the names of the edited stores. An application that may
+     * not read its deployment record finds them by their topics.
+     *
+     * @param declared the stores of the topology that is starting
+     */
+    Map<String, StoreRecord> verify(
+            Map<String, StoreRecord> before,
+            Set<String> declared,
+            Set<String> existingTopics,
+            DeploymentReport report) {
+        Map<String, StoreRecord> waiting = new TreeMap<>();
+        for (String store : Sets.union(declared, before.keySet())) {
+            String changelog = RowEdits.changelogOf(pending.applicationId(), store);
+            if (!existingTopics.contains(changelog)) {
+                continue;
+            }
+            StoreRecord edits = before.getOrDefault(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog));
+            if (edits.isOrphaned() || !pending.hasLiveRows(changelog, RowKind.TABLE)) {
+                continue;
+            }
+            if (fill.targets().contains(store)) { // the rows of other tasks would be added to the edited ones
+                report.warning(
+                        "store " + store + " is computed again from its tables, so its forwarded edits are dropped");
+            } else if (declared.contains(store)) {
+                waiting.put(store, edits);
+                report.used("topic " + changelog, true);
+            } else if (!report.accepts(Kind.PENDING, store)) {
+                report.unforwarded(store);
+            }
+        }
+        return waiting;
+    }
+}

@@ -1,0 +1,67 @@
+package io.streamwright.change.fill;
+
+import io.streamwright.control.Fill;
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopologyNode;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Tells an instance's tasks which {@link Fill} its deployment has. Thread-safe. */
+public final class Fills {
+    private final Blueprint topology;
+
+    // Volatile: set by the thread that checks the deployment.
+    private volatile FillPlan plan;
+
+    public Fills(Blueprint topology) {
+        this.topology = topology;
+        this.plan = new FillPlan(topology, Fill.NONE);
+    }
+
+    /** Sets the fill, before any task opens. */
+    public void follow(Fill fill) {
+        plan = new FillPlan(topology, fill);
+    }
+
+    public FillPlan plan() {
+        return plan;
+    }
+
+    /** Gives a new task its part of the fill, if it can have one. */
+    public void connect(TaskAccess task) {
+        SubTopology part = task.definition().subTopology();
+        if (!concern(part)) {
+            return;
+        }
+        FillPlan current = plan;
+        var router = new FillRouter(current, part, task.context(), task.nodes());
+        var fill = new TaskFill(current, task, router);
+        task.addKeeper(fill);
+        task.addSource(fill);
+        if (router.hasInputs()) {
+            task.exemptFromTime(router::isRow);
+            task.wrapDelivery(
+                    plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
+                            router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
+        }
+    }
+
+    /** Returns whether a sub-topology can take part in a fill. Its rows may still be in topics after the fill was removed. */
+    private boolean concern(SubTopology part) {
+        Set<String> nodes = part.nodes().stream().map(TopologyNode::name).collect(Collectors.toSet());
+        return topology.tables().all().stream()
+                .filter(table ->
+                        table.isDerived() && (table.store().isPresent() || table.kind() == TableOperator.Kind.JOIN))
+                .anyMatch(table -> nodes.contains(table.node())
+                        || table.topics()
+                                .filter(topics -> nodes.contains(topics.sender()))
+                                .isPresent());
+    }
+}

@@ -1,0 +1,139 @@
+package io.streamwright.change.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.hash.HashCode;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.topology.SinkTopic;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * Finds out whether skipped records are still the last ones of their keys. That is certain only while the topic has the record
+ * itself, since compaction removes it before any later tombstone.
+ *
+ * <p>Blocks. Confined to one thread.
+ */
+public final class LaterRecords {
+    private final LogClient log;
+    private final Map<HashCode, ReplayState> objections = new HashMap<>();
+
+    private LaterRecords(LogClient log) {
+        this.log = log;
+    }
+
+    /** Returns the ids of the records that must not become rows, each with the reason. */
+    public static Map<HashCode, ReplayState> objectionsTo(Collection<Replay> replays, LogClient log) {
+        var search = new LaterRecords(log);
+        replays.stream()
+                .filter(replay -> replay.record().key() != null)
+                .collect(Collectors.groupingBy(replay -> replay.source().topic()))
+                .forEach(search::searchTopic);
+        return search.objections;
+    }
+
+    private void searchTopic(String topic, List<Replay> replays) {
+        int partitions = log.topics().partitionCounts(Set.of(topic)).getOrDefault(topic, 0);
+        for (int number = 0; number < partitions; number++) {
+            var partition = new TopicPartition(topic, number);
+            // A key that has moved may have been in any partition since.
+            List<Replay> concerned = replays.stream()
+                    .filter(replay -> replay.source().equals(partition)
+                            || !replay.source().equals(replay.input()))
+                    .toList();
+            if (!concerned.isEmpty()) {
+                search(partition, concerned);
+            }
+        }
+    }
+
+    private void search(TopicPartition partition, List<Replay> replays) {
+        long fromOffset = replays.stream()
+                .mapToLong(replay -> firstOffset(replay, partition))
+                .min()
+                .orElseThrow();
+        long endOffset =
+                requireNonNull(log.topics().stableOffsets(Set.of(partition)).get(partition));
+        Map<HashCode, Boolean> hasSameValue = new HashMap<>();
+        scan(partition, fromOffset, endOffset, replays, (record, replay) -> {
+            if (isLater(record, partition, replay)) {
+                objections.put(replay.id(), ReplayState.SUPERSEDED);
+            } else if (record.offset() == replay.record().offset()) {
+                hasSameValue.put(
+                        replay.id(),
+                        Arrays.equals(record.value(), replay.record().value()));
+            }
+        });
+
+        // Older records of a key go first. So those that outlast it are newer, as when a rescale has restarted the
+        // offsets.
+        List<Replay> gone = replays.stream()
+                .filter(replay ->
+                        replay.source().equals(partition) && replay.holder().isEmpty())
+                .filter(replay -> !hasSameValue.containsKey(replay.id()) && !objections.containsKey(replay.id()))
+                .toList();
+        if (!gone.isEmpty()) {
+            scan(
+                    partition,
+                    0,
+                    endOffset,
+                    gone,
+                    (record, replay) -> objections.put(replay.id(), ReplayState.SUPERSEDED));
+        }
+
+        long startOffset =
+                requireNonNull(log.topics().startOffsets(Set.of(partition)).get(partition));
+        for (Replay replay : replays) {
+            boolean isMissing = replay.source().equals(partition) && !hasSameValue.getOrDefault(replay.id(), false);
+            if ((isMissing || startOffset > firstOffset(replay, partition)) && !replay.acceptsUnordered()) {
+                objections.putIfAbsent(replay.id(), ReplayState.UNORDERED);
+            }
+        }
+    }
+
+    /** Visits the records that are about the same row as a replay. */
+    private void scan(
+            TopicPartition partition,
+            long fromOffset,
+            long endOffset,
+            List<Replay> replays,
+            BiConsumer<LogRecord, Replay> visitor) {
+        ListMultimap<Bytes, Replay> byKey = Multimaps.index(
+                replays, replay -> Bytes.wrap(requireNonNull(replay.record().key())));
+        CommittedScan.scan(log, partition, fromOffset, endOffset, record -> {
+            byte[] key = record.key();
+            for (Replay replay : key == null ? List.<Replay>of() : byKey.get(Bytes.wrap(key))) {
+                if (SinkTopic.sinkIn(record.headers())
+                        .equals(SinkTopic.sinkIn(replay.record().headers()))) {
+                    visitor.accept(record, replay);
+                }
+            }
+            return true;
+        });
+    }
+
+    private static long firstOffset(Replay replay, TopicPartition partition) {
+        return replay.source().equals(partition) ? replay.record().offset() : 0;
+    }
+
+    private static boolean isLater(LogRecord record, TopicPartition partition, Replay replay) {
+        if (replay.source().equals(partition)) {
+            return replay.record().offset() >= 0
+                    && record.offset() > replay.record().offset();
+        }
+        return replay.input().equals(partition)
+                || record.timestamp() >= replay.record().timestamp();
+    }
+}

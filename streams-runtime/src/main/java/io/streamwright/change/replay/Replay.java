@@ -1,0 +1,71 @@
+package io.streamwright.change.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.hash.HashCode;
+import io.streamwright.dsl.operator.foreignkey.Subscription;
+import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogRecord;
+import io.streamwright.task.input.RecordBytes;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * A skipped record that waits for its task.
+ *
+ * @param id is derived from its dead letter
+ * @param source the partition that it was read from
+ * @param target the number of the partition that has its key now, which differs after a rescale
+ * @param record has its original offset
+ * @param holder the store from which it had been taken when it failed; empty for an input record
+ * @param aggregations the stores that an update of a regrouped table was meant for, with commas between; otherwise empty
+ * @param acceptsUnordered whether it may become a row although newer rows cannot be ruled out
+ */
+public record Replay(
+        HashCode id,
+        TopicPartition source,
+        int target,
+        LogRecord record,
+        String holder,
+        String aggregations,
+        boolean acceptsUnordered) {
+    /** Returns the input of the task that takes it. */
+    public TopicPartition input() {
+        return new TopicPartition(source.topic(), target);
+    }
+
+    /** Returns a copy for the partition of its key among a number of them. */
+    public Replay hashedAmong(int partitions) {
+        byte[] key = record.key();
+        return key == null
+                ? this
+                : new Replay(
+                        id,
+                        source,
+                        KeyPartitioner.partition(key, partitions),
+                        record,
+                        holder,
+                        aggregations,
+                        acceptsUnordered);
+    }
+
+    /** Returns a copy of a foreign-key subscription whose left row is now hashed among a number of partitions. */
+    public Replay withSubscriberAmong(int partitions) {
+        var serde = new SubscriptionSerde();
+        Subscription old = requireNonNull(serde.deserializer().deserialize(source.topic(), record.value()));
+        byte[] value = serde.serializer()
+                .serialize(
+                        source.topic(),
+                        old.moved(former ->
+                                KeyPartitioner.partition(old.primaryKey().get(), partitions)));
+        return with(new LogRecord(record.offset(), record.timestamp(), record.key(), value, record.headers()));
+    }
+
+    public Replay with(LogRecord other) {
+        return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered);
+    }
+
+    public long sizeBytes() {
+        return RecordBytes.payload(record.key(), record.value(), record.headers());
+    }
+}

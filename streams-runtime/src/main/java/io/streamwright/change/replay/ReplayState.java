@@ -1,0 +1,14 @@
+package io.streamwright.change.replay;
+
+/** What has become of a {@link Replay}. The names are stored. */
+public enum ReplayState {
+    /** Its task has not taken it yet. */
+    QUEUED,
+    /** A reset came before its task took it. It can be queued again. */
+    WITHDRAWN,
+    APPLIED,
+    /** It was kept from the tables, because its key has a later record. */
+    SUPERSEDED,
+    /** It was left out, because a table may have a newer row. It can be queued again. */
+    UNORDERED
+}

@@ -1,0 +1,106 @@
+package io.streamwright.change.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.hash.HashCode;
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import io.streamwright.assign.Subscription;
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The compacted topic that has the state of each of an application's replays. The first replay creates it.
+ *
+ * <p><b>Invariant: the transaction that applies a record also replaces its entry.</b> The topic is thus part of the
+ * application's state, and is saved and restored with the changelogs. A reset keeps it, since it may not read the records again.
+ *
+ * <p>The key is the replay's id. The value has {@link FieldBytes}: the {@link ReplayState}, and for a queued record its topic,
+ * partition (4), target (4), offset (8), timestamp (8), key, value, headers, holder, aggregations and consent (1). In the name of an internal
+ * topic a slash stands for the application's id, which a restore can change.
+ */
+public record ReplayTopic(String applicationId) {
+    private static final String OWN = "/";
+
+    public String name() {
+        return applicationId + Subscription.REPLAYS_TOPIC_SUFFIX;
+    }
+
+    public TopicPartition partition() {
+        return new TopicPartition(name(), 0);
+    }
+
+    /** Returns the value for a record that is no longer queued. */
+    public static byte[] encode(ReplayState state) {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        FieldBytes.writeText(out, state.name());
+        return out.toByteArray();
+    }
+
+    /** Returns the value that queues a record. */
+    public byte[] encode(Replay replay, boolean isOfInternalTopic) {
+        String topic = replay.source().topic();
+        LogRecord record = replay.record();
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.write(encode(ReplayState.QUEUED));
+        FieldBytes.writeText(out, isOfInternalTopic ? OWN + topic.substring(applicationId.length()) : topic);
+        out.writeInt(replay.source().partition());
+        out.writeInt(replay.target());
+        out.writeLong(record.offset());
+        out.writeLong(record.timestamp());
+        FieldBytes.write(out, record.key());
+        FieldBytes.write(out, record.value());
+        FieldBytes.write(out, record.headers());
+        FieldBytes.writeText(out, replay.holder());
+        FieldBytes.writeText(out, replay.aggregations());
+        out.writeBoolean(replay.acceptsUnordered());
+        return out.toByteArray();
+    }
+
+    /** Reads the state of each replay below an offset. */
+    public Map<HashCode, ReplayState> states(LogClient log, long endOffset) {
+        Map<HashCode, ReplayState> states = new LinkedHashMap<>();
+        CommittedScan.scan(log, partition(), endOffset, entry -> {
+            states.put(idOf(entry), stateOf(entry));
+            return true;
+        });
+        return states;
+    }
+
+    public static HashCode idOf(LogRecord entry) {
+        return HashCode.fromBytes(requireNonNull(entry.key()));
+    }
+
+    public static ReplayState stateOf(LogRecord entry) {
+        return ReplayState.valueOf(FieldBytes.readText(ByteBuffer.wrap(requireNonNull(entry.value()))));
+    }
+
+    /** Returns the record that an entry queues, if any. */
+    public Optional<Replay> queuedIn(LogRecord entry) {
+        ByteBuffer in = ByteBuffer.wrap(requireNonNull(entry.value()));
+        if (ReplayState.valueOf(FieldBytes.readText(in)) != ReplayState.QUEUED) {
+            return Optional.empty();
+        }
+        return Optional.of(new Replay(
+                idOf(entry),
+                new TopicPartition(
+                        FieldBytes.readText(in).replace(OWN, applicationId).intern(), in.getInt()),
+                in.getInt(),
+                new LogRecord(
+                        in.getLong(),
+                        in.getLong(),
+                        FieldBytes.readBytes(in),
+                        FieldBytes.readBytes(in),
+                        FieldBytes.readHeaders(in)),
+                FieldBytes.readText(in),
+                FieldBytes.readText(in),
+                in.get() != 0));
+    }
+}

@@ -1,0 +1,177 @@
+package io.streamwright.change.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
+import io.streamwright.dsl.operator.SinkValues;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.sink.MirrorSink;
+import io.streamwright.state.RecordBufferSpec;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SinkTopic;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TableOperator.Kind;
+import io.streamwright.topology.TopologyNode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds the tables in which a record replaces a row, as opposed to those that aggregate it. Thread-safe. */
+public final class RowPaths {
+    private static final Map<String, String> ORDERED = Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.ORDERED);
+
+    private final Blueprint topology;
+    private final Map<String, TopologyNode> nodes = new HashMap<>();
+    private final ListMultimap<String, String> children = ArrayListMultimap.create();
+    private final Map<String, Map<String, String>> descriptions = new ConcurrentHashMap<>();
+    private final Set<String> keepers = new HashSet<>();
+
+    /**
+     * The way from a node to such tables.
+     *
+     * @param gates the nodes of the task that must not get an outdated row; empty if there is no such table
+     * @param isOrdered whether the tables get their keys, and the order of their rows, from the node's partition alone
+     * @param hasOtherUses whether the record also has effects that do not pass a gate
+     */
+    record Path(Set<String> gates, boolean isOrdered, boolean hasOtherUses) {}
+
+    public RowPaths(Blueprint topology) {
+        this.topology = topology;
+        topology.subTopologies().forEach(part -> part.nodes().forEach(node -> nodes.put(node.name(), node)));
+        for (TopologyNode node : nodes.values()) {
+            node.parents().forEach(parent -> children.put(parent, node.name()));
+            if (node instanceof SourceNode source) {
+                writersOf(source).forEach(sink -> children.put(sink, source.name()));
+            }
+        }
+        topology.tables().all().stream()
+                .filter(table -> table.kind() == Kind.SOURCE || table.kind() == Kind.TO_TABLE)
+                .forEach(table -> keepers.add(table.node()));
+        topology.stores().values().forEach(store -> store.restoredThrough().ifPresent(keepers::add));
+    }
+
+    /** Returns the headers for the dead letters of a source. Takes the record's sink if the source reads a topic that sinks share. */
+    public Map<String, String> describe(String source, Optional<String> sharingSink) {
+        var reader = (SourceNode) node(source);
+        if (!(reader.valueDeserializer() instanceof SinkValues values)) {
+            return descriptions.computeIfAbsent(source, this::describeTables);
+        }
+        boolean isMirror = values.sinks().stream()
+                .anyMatch(sink -> sink.sink() instanceof MirrorSink
+                        && sharingSink.orElse(sink.name()).equals(sink.name()));
+        boolean isOfTable = writersOf(reader)
+                .filter(writer -> sharingSink
+                        .map(SinkTopic::sharedWriterOf)
+                        .orElse(writer)
+                        .equals(writer))
+                .flatMap(this::upTo)
+                .anyMatch(this::isTable);
+        return isMirror || isOfTable ? ORDERED : Map.of();
+    }
+
+    private Map<String, String> describeTables(String source) {
+        if (!aggregationsOf(source).isEmpty()) {
+            return Map.of(
+                    DeadLetterHeaders.AGGREGATIONS,
+                    String.join(",", aggregationsOf(source).values()));
+        }
+        Path path = from(source);
+        if (!path.isOrdered) {
+            return Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.UNORDERED);
+        }
+        return path.gates.isEmpty() || path.hasOtherUses ? Map.of() : ORDERED;
+    }
+
+    /** Returns the store of each node that aggregates the regrouped table of a source. */
+    Map<String, String> aggregationsOf(String source) {
+        return children.get(source).stream()
+                .flatMap(child -> Stream.ofNullable(topology.tables().ofNode(child)))
+                .filter(table -> table.kind() == Kind.AGGREGATION)
+                .collect(ImmutableMap.toImmutableMap(
+                        TableOperator::node, table -> table.store().orElseThrow()));
+    }
+
+    Path from(String start) {
+        Set<String> gates = new HashSet<>();
+        boolean hasOtherUses = false;
+        for (String name : behind(start, next -> isGate(next) || isTable(next) || node(next) instanceof SinkNode)) {
+            if (isGate(name)) {
+                gates.add(name);
+            } else {
+                hasOtherUses |= keepersBehind(name).isEmpty() || !storesOf(name).isEmpty();
+            }
+        }
+        return new Path(
+                gates, keepersBehind(start).stream().allMatch(keeper -> isOnlyInput(start, keeper)), hasOtherUses);
+    }
+
+    /** A record cannot be told from others once it has passed a topic or a buffer. */
+    private boolean isGate(String name) {
+        boolean forwardsLater = !(node(name) instanceof ProcessorNode processor)
+                || processor.work().delay().isPresent()
+                || processor.stores().stream().anyMatch(this::isJoinBuffer);
+        return keepers.contains(name) || (forwardsLater && !keepersBehind(name).isEmpty());
+    }
+
+    private boolean isJoinBuffer(String store) {
+        return requireNonNull(topology.stores().get(store)).builder() instanceof SpecifiedStoreBuilder<?> builtIn
+                && builtIn.spec() instanceof RecordBufferSpec;
+    }
+
+    private boolean isOnlyInput(String start, String keeper) {
+        return upTo(keeper)
+                .map(this::node)
+                .allMatch(node -> !(node instanceof SourceNode source)
+                        || (source.name().equals(start) && source.topics().size() == 1));
+    }
+
+    private List<String> keepersBehind(String name) {
+        return isTable(name)
+                ? List.of()
+                : behind(name, this::isTable).stream().filter(keepers::contains).toList();
+    }
+
+    private List<String> behind(String start, Predicate<String> isLast) {
+        return ImmutableList.copyOf(
+                Traverser.<String>forGraph(name -> isLast.test(name) ? List.of() : children.get(name))
+                        .breadthFirst(children.get(start)));
+    }
+
+    private Stream<String> upTo(String last) {
+        return Streams.stream(
+                Traverser.<String>forGraph(name -> node(name).parents()).breadthFirst(last));
+    }
+
+    private Stream<String> writersOf(SourceNode source) {
+        return topology.sinks().stream()
+                .filter(sink -> sink.topic().filter(source::reads).isPresent())
+                .map(SinkNode::name);
+    }
+
+    private boolean isTable(String name) {
+        return topology.tables().ofNode(name) != null;
+    }
+
+    private Set<String> storesOf(String name) {
+        return node(name) instanceof ProcessorNode processor ? processor.stores() : Set.of();
+    }
+
+    private TopologyNode node(String name) {
+        return requireNonNull(nodes.get(name));
+    }
+}

@@ -1,0 +1,308 @@
+package io.streamwright.change.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.hash.HashCode;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
+import io.streamwright.processor.api.Record;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.NodeCalls;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkSource;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.InputSource;
+import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.output.Output;
+import io.streamwright.task.rollback.TransactionalState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies a task's queued records between its input records, batch by batch. A task has this only from its first replay on.
+ *
+ * <p>A batch is loaded when all of the task's earlier entries are decided, so none of its records has been taken.
+ *
+ * <p><b>Invariant: a record reaches a table only if the task has processed no later one of its key.</b> The task watches
+ * its input for the batch's keys from before {@link LaterRecords} searches the topic, so no record escapes both.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class TaskReplays implements WorkSource, TransactionalState {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskReplays.class);
+    private static final long LOAD_INTERVAL_MS = 100;
+    private static final long BACKOFF_MS = 2_000;
+
+    private final ReplayFeed feed;
+    private final TaskAccess task;
+    private final Map<TopicPartition, String> sources;
+    private final Map<TopicPartition, InputQueue> queues;
+    private final TaskContext context;
+    private final NodeCalls nodes;
+    private final Output.Topic entries;
+    private final Map<String, RowPaths.Path> paths = new HashMap<>();
+
+    /** For the key of each row in the batch, whether an input record has had it. */
+    private final Map<RowKey, Boolean> isOvertaken = new HashMap<>();
+
+    /** The outcomes of the batch's first records, of which {@link #sealed} are committing or {@link #committed}. */
+    private final List<ReplayState> outcomes = new ArrayList<>();
+
+    private List<Replay> batch = List.of();
+    private int sealed;
+    private int committed;
+    private boolean isAborted;
+
+    private @Nullable CompletableFuture<ReplayFeed.Batch> loading;
+    private CompletableFuture<Map<HashCode, ReplayState>> objections = CompletableFuture.completedFuture(Map.of());
+    private OptionalLong awaitedOffset = OptionalLong.empty();
+    private long notBeforeMs = Long.MIN_VALUE;
+
+    private record RowKey(TopicPartition input, @Nullable Bytes key) {}
+
+    private TaskReplays(ReplayFeed feed, TaskAccess task) {
+        this.feed = feed;
+        this.task = task;
+        this.sources = task.definition().inputs();
+        this.queues = Maps.uniqueIndex(task.queues(), InputQueue::partition);
+        this.context = task.context();
+        this.nodes = task.nodes();
+        this.entries = task.output().topic(feed.topic.name());
+    }
+
+    /** Makes a new task take its replays, as soon as the feed has one for it. */
+    public static void connect(ReplayFeed feed, TaskAccess task) {
+        Runnable start = () -> new TaskReplays(feed, task).start();
+        task.context()
+                .rollback()
+                .register(feed.subscribe(task.definition().inputs().keySet(), () -> task.post(start)));
+    }
+
+    private void start() {
+        task.addSource(context.rollback().register(this));
+        task.wrapDelivery(
+                plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> {
+                    noteInput(queue.partition(), raw);
+                    plain.deliver(queue, raw, record);
+                });
+    }
+
+    /** Notes an input record that is about to be processed. */
+    private void noteInput(TopicPartition input, LogRecord record) {
+        if (!isOvertaken.isEmpty() && !context.isReplaying()) {
+            isOvertaken.replace(keyOf(input, record), true);
+        }
+    }
+
+    private static RowKey keyOf(TopicPartition input, LogRecord record) {
+        byte[] key = record.key();
+        return new RowKey(input, key == null ? null : Bytes.wrap(key));
+    }
+
+    @Override
+    public Precedence precedence() {
+        return Precedence.BEFORE_RECORDS;
+    }
+
+    @Override
+    public boolean holdsInput() {
+        return false;
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return !task.holds(Hold.REPLAYS) && poll(nowMs);
+    }
+
+    /** Continues to load records without blocking, and returns whether one is ready. */
+    private boolean poll(long nowMs) {
+        try {
+            if (batch.isEmpty() && loading == null && nowMs >= notBeforeMs && feed.hasQueued(sources.keySet())) {
+                loading = feed.load(sources.keySet(), awaitedOffset);
+                notBeforeMs = nowMs + LOAD_INTERVAL_MS;
+            }
+            if (loading != null && loading.isDone()) {
+                begin(loading.join());
+            }
+            if (outcomes.size() == batch.size() || !objections.isDone()) {
+                return false;
+            }
+            objections.join();
+            return true;
+        } catch (CompletionException failure) {
+            LOG.warn(
+                    "task {} cannot read its replayed records yet: {}",
+                    context.environment().taskId(),
+                    failure.getMessage());
+            dropBatch();
+            notBeforeMs = nowMs + BACKOFF_MS;
+            return false;
+        }
+    }
+
+    private void begin(ReplayFeed.Batch loaded) {
+        loading = null;
+        awaitedOffset = loaded.awaitedOffset();
+        batch = loaded.replays();
+        List<Replay> rows = batch.stream()
+                .filter(replay ->
+                        replay.record().key() != null && !pathOf(replay).gates().isEmpty())
+                .toList();
+        rows.forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
+        objections = rows.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log));
+    }
+
+    private RowPaths.Path pathOf(Replay replay) {
+        String start = nodes.holderOf(replay.holder()).orElse(requireNonNull(sources.get(replay.input())));
+        return paths.computeIfAbsent(start, feed.paths()::from);
+    }
+
+    @Override
+    public Unit runNext() {
+        Replay replay = batch.get(outcomes.size());
+        RowPaths.Path path = pathOf(replay);
+        ReplayState outcome = path.gates().isEmpty() ? ReplayState.APPLIED : outcomeOfRow(replay, path);
+        InputQueue input = requireNonNull(queues.get(replay.input()));
+        Unit unit = Unit.LEFT_OUT;
+        if (outcome == ReplayState.APPLIED) {
+            unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
+        } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
+            unit = apply(replay, input.node(), path.gates());
+        }
+        KafkaException refusal = entries.send(
+                0, context.clock().nowMs(), replay.id().asBytes(), ReplayTopic.encode(outcome), LogRecord.NO_HEADERS);
+        if (refusal != null) {
+            throw new StreamsException("a replayed record cannot be noted in topic " + feed.topic.name(), refusal);
+        }
+        outcomes.add(outcome);
+        return unit;
+    }
+
+    /** Returns the aggregations that are newer than an update of their table. They began with rows that included it. */
+    private Set<String> filledSince(Replay update) {
+        if (update.aggregations().isEmpty()) {
+            return Set.of();
+        }
+        List<String> meant = Splitter.on(',').splitToList(update.aggregations());
+        return Maps.filterValues(
+                        feed.paths().aggregationsOf(requireNonNull(sources.get(update.input()))),
+                        store -> !meant.contains(store))
+                .keySet();
+    }
+
+    private ReplayState outcomeOfRow(Replay replay, RowPaths.Path path) {
+        // Records that were handed over are in no topic.
+        boolean isOrdered =
+                path.isOrdered() && requireNonNull(queues.get(replay.input())).handedRecords() == 0;
+        if (!isOrdered && !replay.acceptsUnordered()) {
+            return ReplayState.UNORDERED;
+        }
+        return isOvertaken.getOrDefault(keyOf(replay.input(), replay.record()), false)
+                ? ReplayState.SUPERSEDED
+                : objections.join().getOrDefault(replay.id(), ReplayState.APPLIED);
+    }
+
+    private Unit apply(Replay replay, InputSource source, Set<String> excluded) {
+        LogRecord original = replay.record();
+        // The serialized input follows a record into calls and to the handlers, so a new dead letter finds the mark
+        // there.
+        Header[] marked = new RecordHeaders(original.headers())
+                .add(DeadLetterHeaders.REPLAY_MARK, replay.id().toString().getBytes(UTF_8))
+                .toArray();
+        // A deserializer may change the arrays, and a rewind needs them again.
+        var raw = new LogRecord(
+                original.offset(), original.timestamp(), copyOf(original.key()), copyOf(original.value()), marked);
+        if (!replay.holder().isEmpty()) {
+            var held = new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset());
+            nodes.without(excluded, () -> nodes.resume(held, raw));
+            return Unit.STEP;
+        }
+        var single = new InputQueue(replay.source(), source);
+        single.reset(raw.offset(), requireNonNull(queues.get(replay.input())).partitionTime());
+        single.add(new FetchedRecords(replay.source(), List.of(raw), raw.offset() + 1), Long.MAX_VALUE);
+        Record<?, ?> decoded = single.peek();
+        if (decoded == null) {
+            return Unit.LEFT_OUT;
+        }
+        decoded.headers().remove(DeadLetterHeaders.REPLAY_MARK);
+        nodes.without(excluded, () -> context.replaying(() -> task.processExtra(single)));
+        return Unit.RECORD;
+    }
+
+    private static byte @Nullable [] copyOf(byte @Nullable [] bytes) {
+        return bytes == null ? null : bytes.clone();
+    }
+
+    @Override
+    public void sealed() {
+        sealed = outcomes.size();
+    }
+
+    @Override
+    public void committed() {
+        committed = sealed;
+        if (committed > 0 && committed == batch.size()) {
+            String format = "task {} has taken replayed records: {}";
+            Multiset<ReplayState> counts = EnumMultiset.create(outcomes);
+            if (counts.count(ReplayState.APPLIED) == committed) {
+                LOG.info(format, context.environment().taskId(), counts);
+            } else {
+                LOG.warn(
+                        format + "; \"dead-letters list\" shows those that were left out",
+                        context.environment().taskId(),
+                        counts);
+            }
+            dropBatch();
+        }
+    }
+
+    @Override
+    public void aborted() {
+        isAborted = true;
+    }
+
+    @Override
+    public void rewound() {
+        if (isAborted) {
+            sealed = committed;
+            outcomes.subList(committed, outcomes.size()).clear();
+        } else {
+            dropBatch(); // only the topic knows what has committed
+        }
+        isAborted = false;
+    }
+
+    private void dropBatch() {
+        batch = List.of();
+        outcomes.clear();
+        isOvertaken.clear();
+        sealed = 0;
+        committed = 0;
+        loading = null;
+        awaitedOffset = OptionalLong.empty();
+    }
+}

@@ -1,0 +1,162 @@
+package io.streamwright.change.shadow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Streams;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.TopicCreation;
+import io.streamwright.topology.ShadowTopics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What a comparison needs to know about a shadow. It is the last value in the topic {@link ShadowTopics#mark}, as lines of {@code
+ * name=value}. Lists have commas, and an offset is {@code TOPIC:PARTITION:OFFSET}.
+ *
+ * @param inputs the topics that its tasks read at its latest start, including internal ones
+ * @param formerInputs the other topics for which it had offsets then
+ */
+public record ShadowRecord(String original, Beginning beginning, Set<String> inputs, Set<String> formerInputs) {
+    private static final String RESTORED = "restored";
+    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
+
+    public ShadowRecord {
+        inputs = ImmutableSortedSet.copyOf(inputs);
+        formerInputs = ImmutableSortedSet.copyOf(formerInputs);
+    }
+
+    /** Marks an application as a shadow. */
+    public static void createTopic(ShadowTopics names, TopicCreation creation) {
+        creation.createIfMissing(new TopicSpec(
+                names.mark(),
+                1,
+                DeploymentTopic.specFor(names.id(), creation.common()).config()));
+    }
+
+    /** Returns empty if the application was never started or restored as a shadow. */
+    public static Optional<ShadowRecord> read(LogClient log, ShadowTopics names) {
+        var partition = new TopicPartition(names.mark(), 0);
+        List<byte[]> values = new ArrayList<>();
+        if (!log.topics().partitionCounts(Set.of(names.mark())).isEmpty()) {
+            long endOffset =
+                    requireNonNull(log.topics().stableOffsets(Set.of(partition)).get(partition));
+            CommittedScan.scan(log, partition, endOffset, record -> values.add(requireNonNull(record.value())));
+        }
+        return Streams.findLast(values.stream()).map(value -> parse(new String(value, UTF_8)));
+    }
+
+    /** Returns the record of the application that a command names as a shadow. */
+    public static ShadowRecord require(LogClient log, ShadowTopics names) {
+        return read(log, names)
+                .filter(ShadowRecord::hasStarted)
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "application " + names.id()
+                                        + " has not run with shadow.of. Name the shadow, and not its original. If it is the shadow, see in its log whether it has started"));
+    }
+
+    private static ShadowRecord parse(String text) {
+        Map<String, String> fields =
+                Splitter.on('\n').withKeyValueSeparator('=').split(text);
+        Function<String, Set<String>> list = name -> ImmutableSet.copyOf(LIST.split(fields.getOrDefault(name, "")));
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (String end : list.apply("ends")) {
+            List<String> parts = Splitter.on(':').splitToList(end);
+            ends.put(new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))), Long.valueOf(parts.get(2)));
+        }
+        return new ShadowRecord(
+                requireNonNull(fields.get("of")),
+                new Beginning(
+                        fields.getOrDefault("rewind", ""),
+                        Boolean.parseBoolean(fields.get("skips.input")),
+                        Boolean.parseBoolean(fields.get("has.state")),
+                        list.apply("exact"),
+                        ends),
+                list.apply("reads"),
+                list.apply("read.before"));
+    }
+
+    /** Returns the record that a restore leaves for the next start, with the ends that the original's outputs had at the savepoint. */
+    public static ShadowRecord ofRestore(String savedId, Map<TopicPartition, Long> endOffsets) {
+        return new ShadowRecord(
+                savedId,
+                new Beginning(
+                        RESTORED,
+                        true,
+                        true,
+                        Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
+                        endOffsets),
+                Set.of(),
+                Set.of());
+    }
+
+    public boolean hasStarted() {
+        return !beginning.rewind.equals(RESTORED);
+    }
+
+    public void appendTo(TransactionalWriter writer, ShadowTopics names, long nowMs) {
+        String text = String.join(
+                "\n",
+                "of=" + original,
+                "rewind=" + beginning.rewind,
+                "skips.input=" + beginning.skipsInput,
+                "has.state=" + beginning.hasState,
+                "exact=" + String.join(",", beginning.exactOutputs),
+                "ends="
+                        + beginning.endOffsets.entrySet().stream()
+                                .map(end -> end.getKey().topic() + ":"
+                                        + end.getKey().partition() + ":" + end.getValue())
+                                .collect(Collectors.joining(",")),
+                "reads=" + String.join(",", inputs),
+                "read.before=" + String.join(",", formerInputs));
+        writer.append(
+                new TopicPartition(names.mark(), 0),
+                nowMs,
+                "shadow".getBytes(UTF_8),
+                text.getBytes(UTF_8),
+                LogRecord.NO_HEADERS);
+    }
+
+    /**
+     * The shadow's first start, or its first since a reset or restore.
+     *
+     * @param rewind identifies that reset or restore; empty if there was none
+     * @param skipsInput whether it began behind the first input records, whose results only the original has
+     * @param hasState whether it began with a savepoint
+     * @param exactOutputs those whose ends are from the original's savepoint
+     * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
+     */
+    public record Beginning(
+            String rewind,
+            boolean skipsInput,
+            boolean hasState,
+            Set<String> exactOutputs,
+            Map<TopicPartition, Long> endOffsets) {
+        public Beginning {
+            exactOutputs = Set.copyOf(exactOutputs);
+            endOffsets = Map.copyOf(endOffsets);
+        }
+
+        /** Returns the offset of an output from which the shadow must have each result too. */
+        public long expectedFrom(TopicPartition output) {
+            return skipsInput ? endOffsets.getOrDefault(output, Long.MAX_VALUE) : 0;
+        }
+    }
+}

@@ -1,0 +1,304 @@
+package io.streamwright.change.shadow;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.Subscription;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.TransactionApi;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.TopicCreation;
+import io.streamwright.task.input.InputLimits;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Prepares the log for a shadow's instance. Each method may be repeated after a retriable error. Thread-safe. */
+public final class ShadowStart {
+    private static final Logger LOG = LoggerFactory.getLogger(ShadowStart.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Blueprint topology;
+    private final StreamsConfig config;
+    private final LogClient log;
+    private final LogTopics topics;
+    private final ShadowTopics names;
+    private final String original;
+    private final Copies copies;
+
+    /** The declared names of the outputs that are known before the first record. */
+    private final Set<String> outputs;
+
+    /** Takes a topology that {@link ShadowTopology} has adapted. */
+    public ShadowStart(Blueprint topology, StreamsConfig config, LogClient log) {
+        this.topology = topology;
+        this.config = config;
+        this.log = log;
+        this.topics = log.topics();
+        this.names = new ShadowTopics(config.applicationId());
+        this.original = config.getString(StreamsConfig.SHADOW_OF_CONFIG);
+        this.copies = new Copies(names, new TopicCreation(topics, config.topicSettings()));
+        this.outputs = Sets.union(ShadowTopics.writtenFor(topology, config), RecordedTopics.outputsIn(config)).stream()
+                .filter(names::isCopy)
+                .map(names::declaredName)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether a switch has made the shadow live. It then needs neither its record nor its original. */
+    public boolean isLive() {
+        return ownImage().isLive();
+    }
+
+    /** Creates the copies that the topology reads, which are the only ones that a live application writes. */
+    public void createReadCopies() {
+        topology.outputs(names.id()).forEach(this::createIfCopy);
+    }
+
+    /** Creates the copies of the known outputs. The layout needs those that the shadow reads. */
+    public void createCopies() {
+        for (String output : outputs) {
+            if (!copies.create(output)) {
+                LOG.warn(
+                        "output {} does not exist, so the partition count of its copy {} is unknown. Create either topic",
+                        output,
+                        names.copyOf(output));
+            }
+        }
+    }
+
+    /** Creates a missing topic that a task wants to write, if it is the copy of an existing output. */
+    public void createIfCopy(String topic) {
+        if (names.isCopy(topic)) {
+            if (!outputs.contains(names.declaredName(topic))) {
+                ShadowTopology.requireUnmatched(topology, topic);
+            }
+            copies.create(names.declaredName(topic));
+        }
+    }
+
+    /**
+     * Brings the {@link ShadowRecord} up to date. Call it before internal topics are created, and before any task opens.
+     *
+     * @throws IncompatibleDeploymentException if the shadow cannot begin where it stands
+     */
+    public void record(TaskLayout layout, long nowMs) {
+        // The offsets come first: any that another instance of the shadow has committed follow its record.
+        Map<TopicPartition, OffsetAndMetadata> offsets = topics.lastCommittedOffsets(names.id());
+        Optional<ShadowRecord> before = ShadowRecord.read(log, names);
+        String rewind = ownImage().events().lastRewindId();
+        if (before.isEmpty() && rewind.isEmpty() && areOfTasks(offsets)) {
+            throw refusal(
+                    "it has run without that setting, and its outputs would miss all further results. Give the shadow a new application.id");
+        }
+        DeploymentImage ofOriginal = imageOfOriginal();
+        Set<String> shared = Sets.intersection(
+                Set.copyOf(Lists.transform(layout.internalTopics(), TopicSpec::name)),
+                completeTopics(ofOriginal)
+                        .map(recorded -> recorded.internal().keySet())
+                        .orElse(Set.of()));
+        if (!shared.isEmpty()) {
+            throw refusal("both have the internal topics " + shared + ". Give the shadow another application.id");
+        }
+        Set<String> inputs = layout.inputPartitions(any -> true).keySet();
+        var next = new ShadowRecord(
+                original,
+                before.map(ShadowRecord::beginning)
+                        .filter(known -> known.rewind().equals(rewind))
+                        .orElseGet(() -> begin(rewind, layout, offsets, before, ofOriginal)),
+                inputs,
+                Sets.difference(Set.copyOf(Collections2.transform(offsets.keySet(), TopicPartition::topic)), inputs));
+        if (!before.equals(Optional.of(next))) {
+            write(before, next, nowMs);
+        }
+        LOG.info(
+                "application {} is a shadow of {}, and writes its outputs to {}",
+                names.id(),
+                original,
+                names.copyOf("*"));
+    }
+
+    private DeploymentImage ownImage() {
+        return new DeploymentTopic(log, names.id()).read();
+    }
+
+    private DeploymentImage imageOfOriginal() {
+        var topic = new DeploymentTopic(log, original);
+        DeploymentImage image = topic.readIfAllowed();
+        if (image.presence() == DeploymentImage.Presence.HIDDEN) {
+            LOG.warn("the inputs and rescales of {} are unknown without READ on topic {}", original, topic.name());
+        }
+        return image;
+    }
+
+    private static Optional<RecordedTopics> completeTopics(DeploymentImage image) {
+        return image.deployment().topics().filter(RecordedTopics::isComplete);
+    }
+
+    private ShadowRecord.Beginning begin(
+            String rewind,
+            TaskLayout layout,
+            Map<TopicPartition, OffsetAndMetadata> offsets,
+            Optional<ShadowRecord> before,
+            DeploymentImage ofOriginal) {
+        Map<TopicPartition, Long> starts = Maps.transformEntries(
+                topics.startOffsets(partitionsOf(sharedInputs(layout))),
+                (input, start) -> Math.max(
+                        start,
+                        offsets.getOrDefault(input, new OffsetAndMetadata(0)).offset()));
+        Set<String> inputs = layout.inputPartitions(any -> true).keySet();
+        for (TopicPartition read : offsets.keySet()) {
+            var copy = new TopicPartition(names.copyOf(read.topic()), read.partition());
+            if (inputs.contains(copy.topic()) && !offsets.containsKey(copy)) {
+                throw refusal("its state has read topic " + read.topic()
+                        + ", and not the shadow's copy. Restore the savepoint with the shadow's settings");
+            }
+        }
+        Set<TopicPartition> ownGlobals =
+                Sets.filter(layout.globalInputs().keySet(), global -> names.isCopy(global.topic()));
+        if (!ownGlobals.isEmpty()
+                && before.isEmpty()
+                && offsets.values().stream().anyMatch(offset -> offset.offset() > 0)) {
+            throw refusal("its global tables on " + ownGlobals
+                    + " would lack the rows from before its offsets. Start from the beginning");
+        }
+        if (!topology.stores().isEmpty()) {
+            ofOriginal.events().grownInputs().forEach(grown -> checkGrowth(grown, starts));
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>(
+                topics.endOffsets(partitionsOf(Sets.union(outputs, Sets.filter(topics.names(), names::isCopy)))));
+        Optional<ShadowRecord.Beginning> restored = before.filter(
+                        left -> !left.hasStarted() && left.original().equals(original))
+                .map(ShadowRecord::beginning);
+        restored.ifPresent(saved -> ends.putAll(saved.endOffsets()));
+        return new ShadowRecord.Beginning(
+                rewind,
+                starts.values().stream().anyMatch(start -> start > 0),
+                areOfTasks(offsets),
+                restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
+                ends);
+    }
+
+    /** A restore keeps the metadata that tasks have committed, and a reset does not. */
+    private static boolean areOfTasks(Map<TopicPartition, OffsetAndMetadata> all) {
+        return all.values().stream().anyMatch(offset -> !offset.metadata().isEmpty());
+    }
+
+    /** Returns the inputs that the shadow does not write itself. */
+    private Set<String> sharedInputs(TaskLayout layout) {
+        return Sets.difference(layout.inputPartitions(any -> true).keySet(), ShadowTopics.writtenFor(topology, config));
+    }
+
+    /** Refuses to read a record from before a rescale that is no longer in the partition of its key. */
+    private void checkGrowth(GrownInput grown, Map<TopicPartition, Long> starts) {
+        String topic = grown.topic();
+        if (config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG).contains(topic)) {
+            return;
+        }
+        Map<TopicPartition, Long> ends = topics.stableOffsets(
+                Sets.filter(starts.keySet(), input -> input.topic().equals(topic)));
+        ends.forEach((input, end) -> {
+            long formerEnd = Math.min(end, Iterables.get(grown.endOffsets(), input.partition(), 0L));
+            if (!CommittedScan.scan(
+                    log,
+                    input,
+                    requireNonNull(starts.get(input)),
+                    formerEnd,
+                    record -> record.offset() >= formerEnd
+                            || record.key() == null
+                            || KeyPartitioner.partition(record.key(), ends.size()) == input.partition())) {
+                throw refusal("a rescale has spread the keys of input " + topic
+                        + " over partitions. Start from a savepoint from after the rescale."
+                        + " If neither the partition nor the order of a key's records matters, list the topic in "
+                        + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
+            }
+        });
+    }
+
+    private List<TopicPartition> partitionsOf(Set<String> wanted) {
+        return topics.partitionCounts(wanted).entrySet().stream()
+                .flatMap(topic -> IntStream.range(0, topic.getValue())
+                        .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
+                .toList();
+    }
+
+    /** All instances write under one transactional id, so only the first one decides the beginning. */
+    private void write(Optional<ShadowRecord> before, ShadowRecord next, long nowMs) {
+        ShadowRecord.createTopic(names, copies.creation());
+        try (TransactionalWriter writer = log.openWriter(
+                new WriterOptions(names.mark(), TIMEOUT, TIMEOUT), Set.of(names.mark()), Optional.empty())) {
+            if (!ShadowRecord.read(log, names).equals(before)) {
+                throw new TimeoutException("another instance has just changed it");
+            }
+            writer.begin();
+            next.appendTo(writer, names, nowMs);
+            writer.commit().join();
+        } catch (CompletionException | KafkaException failure) {
+            Throwable cause = failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
+            throw ErrorClassifier.standard().classify(cause, TransactionApi.TRANSACTION)
+                            == ErrorCategory.INVALID_CONFIGURATION
+                    ? new InvalidConfigurationException(cause.getMessage(), cause)
+                    : new TimeoutException("cannot write topic " + names.mark() + ": " + cause, cause);
+        }
+    }
+
+    /** Returns the source of the limits. An input has none if the original has recorded its inputs without it. */
+    public OriginalOffsets limits(Supplier<TaskLayout> layout, Consumer<InputLimits> onChange) {
+        Set<String> committed = Set.copyOf(
+                Collections2.transform(topics.lastCommittedOffsets(original).keySet(), TopicPartition::topic));
+        Set<String> unlimited = new HashSet<>(ShadowTopics.writtenFor(topology, config));
+        completeTopics(imageOfOriginal())
+                .ifPresent(recorded -> unlimited.addAll(Sets.difference(
+                        new Subscription(topology, names.id()).namedTopics(),
+                        Sets.union(recorded.inputs(), committed))));
+        Set<String> unread = Sets.difference(sharedInputs(layout.get()), Sets.union(unlimited, committed));
+        if (!unread.isEmpty()) {
+            LOG.warn(
+                    "shadow {} reads nothing of {} until application {} commits offsets there",
+                    names.id(),
+                    unread,
+                    original);
+        }
+        return new OriginalOffsets(topics, original, names.id(), topic -> !unlimited.contains(topic), layout, onChange);
+    }
+
+    private IncompatibleDeploymentException refusal(String reason) {
+        return new IncompatibleDeploymentException(
+                "application " + names.id() + " cannot start with shadow.of=" + original + ": " + reason);
+    }
+}

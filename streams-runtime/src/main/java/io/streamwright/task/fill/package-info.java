@@ -1,5 +1,0 @@
-/** Internal: fills new and outdated stores from the tables that they derive from. */
-@NullMarked
-package io.streamwright.task.fill;
-
-import org.jspecify.annotations.NullMarked;
