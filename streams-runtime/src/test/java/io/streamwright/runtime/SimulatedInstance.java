@@ -45,6 +45,7 @@ public final class SimulatedInstance {
     private UnaryOperator<LogClient> ofRequests = SimulatedInstance::withFrequentLookups;
     private Predicate<RuntimeException> isExpected = any -> false;
     private int disksLost;
+    private long startedMs;
     private long workerStalledUntilMs;
     private long committersStalledUntilMs;
     private long requestsStalledUntilMs;
@@ -99,10 +100,15 @@ public final class SimulatedInstance {
     }
 
     void start(Consumer<RuntimeException> onFailure) {
+        onFailedStart = onFailure;
+        startedMs = cluster.timeline().elapsedMs();
+        launch();
+    }
+
+    private void launch() {
         SimulatedProgram program = app.get();
         client = cluster.connect(disk());
         failures = new SimulatedProgram.Failures();
-        onFailedStart = onFailure;
         process = new SimulatedProcess(
                 program.services(new UUID(name.hashCode(), disksLost), directory, errors, failures),
                 program.config(),
@@ -262,8 +268,13 @@ public final class SimulatedInstance {
         Optional<RuntimeException> failure = failures.first();
         if (failure.isPresent()) {
             cluster.timeline().note(disk() + " does not start: " + failure.get());
+            boolean wasClosing = isClosing;
             crash();
-            onFailedStart.accept(failure.get());
+            if (!mayHaveMetADeadMember(failure.get())) {
+                onFailedStart.accept(failure.get());
+            } else if (!wasClosing) {
+                launch();
+            }
         } else if (hasStarted()) {
             cluster.timeline().note(disk() + " has started");
             if (isClosing) {
@@ -271,6 +282,12 @@ public final class SimulatedInstance {
             }
         }
         return worked;
+    }
+
+    /** A member that has crashed during a rebalance stands for its topology until its session expires. */
+    private boolean mayHaveMetADeadMember(RuntimeException failure) {
+        return failure.toString().contains("the other instances run a different topology")
+                && cluster.timeline().elapsedMs() <= startedMs + SimulatedCluster.SESSION_TIMEOUT_MS;
     }
 
     private boolean stepThreads(SplittableRandom random) {
