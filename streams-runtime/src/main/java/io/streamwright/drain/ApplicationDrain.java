@@ -3,6 +3,7 @@ package io.streamwright.drain;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.DrainRun;
+import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.RunningInstances;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage;
@@ -101,10 +102,10 @@ public final class ApplicationDrain {
         } catch (GroupMaxSizeReachedException running) {
             return;
         } catch (LogInUseException byAnyApplication) {
-            application.requireKnown(settings.bootstrapServers(), "drained");
+            KnownIds.require(application, settings.bootstrapServers(), "drained");
             return;
         }
-        application.requireKnown(settings.bootstrapServers(), "drained");
+        KnownIds.require(application, settings.bootstrapServers(), "drained");
         throw new IllegalArgumentException("no instance of application " + application.id()
                 + " runs, so nothing would empty its topics. Start it, and drain it then");
     }
@@ -118,7 +119,7 @@ public final class ApplicationDrain {
     public boolean resume() {
         try (StoppedApplication application = open("resumed");
                 var instances = new RunningInstances(application, CommandTime.SYSTEM, settings.topicSettings())) {
-            application.requireKnown(settings.bootstrapServers(), "resumed");
+            KnownIds.require(application, settings.bootstrapServers(), "resumed");
             application.requireWholeState();
             boolean wasDrained = isDrained(application, instances);
             instances.commit(List.of(new Entry.Resume())); // an open transaction of an instance can hide the drain

@@ -2,6 +2,7 @@ package io.streamwright.reset;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
@@ -95,7 +96,7 @@ public final class ApplicationReset {
      */
     public void requireKnownApplication() {
         try (StoppedApplication application = open()) {
-            application.requireKnown(settings.bootstrapServers(), "reset");
+            KnownIds.require(application, settings.bootstrapServers(), "reset");
         }
     }
 

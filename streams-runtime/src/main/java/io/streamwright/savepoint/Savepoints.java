@@ -5,6 +5,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
+import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.RunningInstances;
@@ -91,7 +92,7 @@ public final class Savepoints {
         try (var draft = new DraftDirectory(directory);
                 StoppedApplication application =
                         StoppedApplication.openEvenIfRunning(settings, provider.orElseGet(Logs::installed))) {
-            application.requireKnown(settings.bootstrapServers(), "saved");
+            KnownIds.require(application, settings.bootstrapServers(), "saved");
             try (GroupMembership membership = application.joinIfStopped()) {
                 Manifest manifest =
                         membership == null ? saveRunning(application, draft, time) : saveStopped(application, draft);
@@ -238,7 +239,7 @@ public final class Savepoints {
         RestoreOptions options =
                 RestoreOptions.defaults().overwriting().acceptingReplayed().rescaled(rescaling);
         try (StoppedApplication target = open(settings.bootstrapServers())) {
-            target.requireKnown(settings.bootstrapServers(), "rescaled");
+            KnownIds.require(target, settings.bootstrapServers(), "rescaled");
             var saved = new RescaleSavepoints(directory, target);
             try (GroupMembership membership = target.join("rescaled");
                     TransactionalWriter writer = isDryRun ? null : target.openWriter()) {

@@ -1,6 +1,5 @@
 package io.streamwright.change.command;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
@@ -28,11 +27,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
@@ -58,7 +55,6 @@ import org.jspecify.annotations.Nullable;
 public record StoppedApplication(String id, LogClient log) implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MS = 100;
-    private static final int MAX_LISTED_IDS = 20;
 
     /** Refuses the address of a missing embedded log, which opening would create. */
     public static void requireLog(StreamsConfig settings, String participle) {
@@ -89,27 +85,6 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
                         address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG)));
             }
         });
-    }
-
-    /** Guards against a mistyped id. */
-    public void requireKnown(String address, String participle) {
-        if (!offsets().isEmpty()
-                || !Inventory.take(new Preflight(this, Set.of(), IllegalArgumentException::new), Set.of())
-                        .own()
-                        .names()
-                        .isEmpty()) {
-            return;
-        }
-        Set<String> ids = new TreeSet<>(log.topics().groupIds());
-        ids.remove(id);
-        List<String> closest = ids.stream()
-                .sorted(Comparator.comparingInt(
-                        other -> -Strings.commonPrefix(other, id).length()))
-                .limit(MAX_LISTED_IDS)
-                .toList();
-        throw new IllegalArgumentException("application " + id + " has no offsets and no internal topics at " + address
-                + ", so nothing was " + participle + ". Known application and group ids: " + closest
-                + (ids.size() > closest.size() ? " and " + (ids.size() - closest.size()) + " more" : ""));
     }
 
     /** Joins the group, which keeps instances from starting. */
@@ -319,7 +294,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         // Not the changelogs: a restore's last transaction writes none, and after an earlier one they are deleted
         // again.
         Set<String> written = new HashSet<>(Set.of(LedgerTopic.of(id).topic(), DeploymentTopic.nameFor(id)));
-        written.addAll(Inventory.topicsOf(offsets().keySet()));
+        offsets().keySet().forEach(input -> written.add(input.topic()));
         return log.openWriter(
                 new WriterOptions(transactionalId(), transactionTimeout, LIMIT), written, Optional.of(id));
     }
