@@ -198,7 +198,7 @@ final class Coordinator {
             }
         }
 
-        private boolean writeMarkers(long untilMs) {
+        boolean writeMarkers(long untilMs) {
             return isEnding()
                     && unmarked.entrySet().removeIf(due -> due.getValue() <= untilMs && writeMarker(due.getKey()));
         }

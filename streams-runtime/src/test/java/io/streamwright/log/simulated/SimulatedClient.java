@@ -157,16 +157,15 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
         return openSharedWriter(options);
     }
 
-    /** As on Kafka, a caller that can wait settles the id first. */
+    /** As on Kafka, it settles the id first. The test's thread cannot wait for that. */
     @Override
     public TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
         long endMs = cluster.timeline().elapsedMs() + options.openTimeout().toMillis();
-        while (SimulatedThread.isCurrent()
-                && !cluster.coordinator
-                        .find(options.transactionalId())
-                        .map(this::takeOver)
-                        .orElse(true)) {
-            if (cluster.timeline().elapsedMs() >= endMs) {
+        while (!cluster.coordinator
+                .find(options.transactionalId())
+                .map(this::takeOver)
+                .orElse(true)) {
+            if (!SimulatedThread.isCurrent() || cluster.timeline().elapsedMs() >= endMs) {
                 throw new TimeoutException(
                         "the last transaction of " + options.transactionalId() + " may still be open");
             }
@@ -177,6 +176,7 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
 
     private boolean takeOver(Coordinator.Id id) {
         id.fenceIfOngoing();
+        id.writeMarkers(Long.MAX_VALUE);
         if (cluster.letsClientsWriteMarkers()) {
             id.writeSkippedMarkers();
         }
