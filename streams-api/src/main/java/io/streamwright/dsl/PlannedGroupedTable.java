@@ -52,14 +52,8 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
 
     @Override
     public KTable<K, Long> count(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized) {
-        Aggregator<K, V, Long> adder = (key, value, count) -> count + 1;
-        Aggregator<K, V, Long> subtractor = (key, value, count) -> count - 1;
         return aggregateIn(
-                AGGREGATE,
-                named,
-                materialized,
-                new SerdePair<>(serdes.key(), Serdes.Long()),
-                role -> AggregateTable.aggregating(() -> 0L, adder, subtractor, role));
+                AGGREGATE, named, materialized, new SerdePair<>(serdes.key(), Serdes.Long()), AggregateTable::counting);
     }
 
     @Override

@@ -10,7 +10,10 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.StoredRow;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Subtracts a row's old value from its group's aggregate, and adds the new value.
@@ -18,17 +21,33 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, K, A> {
+    private static final Logger logger = LoggerFactory.getLogger(AggregateTable.class);
+
     private final AggregateStep<K, V, A> adding;
     private final AggregateStep<K, V, A> subtracting;
 
-    private AggregateTable(AggregateStep<K, V, A> adding, AggregateStep<K, V, A> subtracting, TableRole role) {
+    /** Tests for an aggregate that is known to hold no row. */
+    private final Predicate<A> isEmpty;
+
+    private boolean hasWarned;
+
+    private AggregateTable(
+            AggregateStep<K, V, A> adding, AggregateStep<K, V, A> subtracting, Predicate<A> isEmpty, TableRole role) {
         super(role);
+        this.isEmpty = isEmpty;
         this.adding = adding;
         this.subtracting = subtracting;
     }
 
+    /** Returns the processor supplier for {@code KGroupedTable.count}. */
+    public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<Long>> counting(TableRole role) {
+        AggregateStep<K, V, Long> adding = (key, value, count) -> count == null ? 1 : count + 1;
+        AggregateStep<K, V, Long> subtracting = (key, value, count) -> count == null ? null : count - 1;
+        return () -> new AggregateTable<>(adding, subtracting, count -> count <= 0, role);
+    }
+
     /**
-     * Returns the processor supplier for {@code KGroupedTable.aggregate} and {@code count}.
+     * Returns the processor supplier for {@code KGroupedTable.aggregate}.
      *
      * @param role names the result's store and says how its updates are forwarded
      */
@@ -39,7 +58,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
             TableRole role) {
         AggregateStep<K, V, A> adding = AggregateStep.adding(initializer, adder);
         AggregateStep<K, V, A> subtracting = AggregateStep.subtracting(subtractor);
-        return () -> new AggregateTable<>(adding, subtracting, role);
+        return () -> new AggregateTable<>(adding, subtracting, any -> false, role);
     }
 
     /**
@@ -51,7 +70,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
             Reducer<V> adder, Reducer<V> subtractor, TableRole role) {
         AggregateStep<K, V, V> adding = AggregateStep.adding(adder);
         AggregateStep<K, V, V> subtracting = AggregateStep.subtracting(subtractor);
-        return () -> new AggregateTable<>(adding, subtracting, role);
+        return () -> new AggregateTable<>(adding, subtracting, any -> false, role);
     }
 
     @Override
@@ -70,10 +89,25 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
         StoredRow<K, A> stored = aggregates.row(key, record.timestamp());
         ValueAndTimestamp<A> row = stored.read();
         A before = ValueAndTimestamp.getValueOrNull(row);
+        if (record.value().oldValue() != null && (before == null || isEmpty.test(before))) {
+            warnOfEmptyGroup();
+        }
         A remaining = apply(subtracting, key, record.value().oldValue(), before);
         A after = apply(adding, key, record.value().newValue(), remaining);
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
         aggregates.update(record, after, timestamp, stored);
+    }
+
+    /** A group with a time to live is meant to forget its rows. */
+    private void warnOfEmptyGroup() {
+        if (!hasWarned && role.timeToLiveMs().isEmpty()) {
+            hasWarned = true;
+            logger.warn(
+                    "task={} store {} subtracts a row from a group that has none, so its results may be wrong. The logic before it may have"
+                            + " changed, an update may have been skipped, or an aggregator may have returned null too early. Rename the store to rebuild it",
+                    context().taskId(),
+                    role.store().orElseThrow());
+        }
     }
 
     private static <K, V, A> @Nullable A apply(
