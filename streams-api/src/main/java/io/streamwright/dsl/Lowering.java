@@ -139,7 +139,8 @@ final class Lowering implements PlanNode.Cases {
                 roles.storeOf(table)
                         .ifPresent(store -> graph.describeStore(
                                 store.storeName(),
-                                new StoreContent(store.windows(), topic, keyedSources, emitsOnClose)));
+                                new StoreContent(
+                                        store.windows(), topic, keyedSources, emitsOnClose, store.queryable())));
             }
         }
     }

@@ -12,8 +12,14 @@ import java.util.Set;
  * @param tableTopic the source topic, if the store holds the table of that topic
  * @param keyedSources the source nodes whose records the store combines by key, if it aggregates a stream
  * @param emitsOnClose whether its windows are emitted only when they close
+ * @param hasChosenName whether it is a table's store that the user has named, even if like a generated one
  */
 public record StoreContent(
-        Optional<String> windows, Optional<String> tableTopic, Set<String> keyedSources, boolean emitsOnClose) {
-    public static final StoreContent UNKNOWN = new StoreContent(Optional.empty(), Optional.empty(), Set.of(), false);
+        Optional<String> windows,
+        Optional<String> tableTopic,
+        Set<String> keyedSources,
+        boolean emitsOnClose,
+        boolean hasChosenName) {
+    public static final StoreContent UNKNOWN =
+            new StoreContent(Optional.empty(), Optional.empty(), Set.of(), false, false);
 }

@@ -1,6 +1,8 @@
 package io.streamwright.control;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,11 +18,22 @@ import org.apache.kafka.common.TopicPartition;
  * @param topology the mark by which the group admits instances; empty if the fill comes from a savepoint
  * @param inputs the partition counts of the topics whose tasks take part. The entry has them as a store does, so that a restore renames them
  * @param toolOffsets the offsets without metadata when it began. A tool that sets offsets erases a task's progress
+ * @param earlier the targets of earlier fills, whose rows may still be in topics
  */
 public record RecordedFill(
-        Fill fill, String topology, Map<String, Integer> inputs, Map<TopicPartition, Long> toolOffsets) {
+        Fill fill,
+        String topology,
+        Map<String, Integer> inputs,
+        Map<TopicPartition, Long> toolOffsets,
+        Set<String> earlier) {
     /** No store can have this name. */
     static final String NAME = "application fill";
+
+    /** Describes a fill that follows no other. */
+    public RecordedFill(
+            Fill fill, String topology, Map<String, Integer> inputs, Map<TopicPartition, Long> toolOffsets) {
+        this(fill, topology, inputs, toolOffsets, Set.of());
+    }
 
     public static Optional<RecordedFill> in(Map<String, StoreRecord> records) {
         return Optional.ofNullable(records.get(NAME))
@@ -34,11 +47,21 @@ public record RecordedFill(
                                 offsets(entry.noted("outdated.below"))),
                         entry.isCopy() ? "" : entry.notes().getOrDefault("topology", ""),
                         entry.inputs(),
-                        offsets(entry.noted("tool.offsets"))));
+                        offsets(entry.noted("tool.offsets")),
+                        entry.noted("earlier")));
+    }
+
+    public RecordedFill after(Set<String> earlierTargets) {
+        return new RecordedFill(fill, topology, inputs, toolOffsets, ImmutableSortedSet.copyOf(earlierTargets));
+    }
+
+    /** Returns the targets that may still lack rows. */
+    public Set<String> incomplete() {
+        return Sets.union(fill.targets(), earlier);
     }
 
     StoreRecord toRecord() {
-        return StoreRecord.ofNotes(
+        StoreRecord entry = StoreRecord.ofNotes(
                 inputs,
                 Map.of(
                         "id",
@@ -55,6 +78,7 @@ public record RecordedFill(
                         topology,
                         "tool.offsets",
                         text(toolOffsets)));
+        return earlier.isEmpty() ? entry : entry.noting("earlier", earlier);
     }
 
     private static String text(Map<TopicPartition, Long> offsets) {

@@ -79,7 +79,7 @@ public final class HandedInput implements TransactionalState {
             return; // a bundle that is sent again offers the same records
         }
         for (InputQueue queue : inputs.queues().all()) {
-            List<? extends Offer> accepted = offers.apply(queue.partition());
+            List<? extends Offer> accepted = queue.isSuspended() ? List.of() : offers.apply(queue.partition());
             if (!accepted.isEmpty()) {
                 var feed = new Feed(queue, accepted);
                 feeds.add(feed);

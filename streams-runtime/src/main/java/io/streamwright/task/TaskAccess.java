@@ -7,6 +7,7 @@ import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.Restriction;
 import io.streamwright.task.output.Output;
 import java.util.Collection;
 import java.util.function.BiPredicate;
@@ -39,6 +40,9 @@ public interface TaskAccess {
     void addSource(WorkSource source);
 
     void addKeeper(OffsetKeeper keeper);
+
+    /** Confines the task to some inputs. Call it at most once, before the task opens. */
+    void restrict(Restriction restriction);
 
     /** Puts something around the processing of each record. */
     void wrapDelivery(UnaryOperator<Delivery> wrapper);

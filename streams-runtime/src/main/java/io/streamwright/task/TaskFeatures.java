@@ -18,6 +18,7 @@ import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.Restriction;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.NodeTime;
@@ -170,6 +171,11 @@ final class TaskFeatures implements TaskAccess {
     @Override
     public void addKeeper(OffsetKeeper keeper) {
         intake.offsets().add(keeper);
+    }
+
+    @Override
+    public void restrict(Restriction restriction) {
+        intake.orders().restrict(restriction);
     }
 
     @Override

@@ -1,17 +1,21 @@
 package io.streamwright.task;
 
+import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.Restriction;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorTime;
+import io.streamwright.topology.OperatorWork;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,9 @@ final class TaskOrders implements OffsetKeeper {
     private Optional<DrainMark> saved = Optional.empty();
     private boolean hasOpened;
 
+    /** Applies in addition to the orders; null once it is over. */
+    private @Nullable Restriction restriction;
+
     /** Set until {@link #apply} succeeds, if the task's former owner may have known of a request that has not reached this instance yet. */
     private @Nullable Future<?> refresh;
 
@@ -47,6 +54,16 @@ final class TaskOrders implements OffsetKeeper {
         this.queues = queues;
         this.time = time;
         this.tables = tables;
+    }
+
+    void restrict(Restriction added) {
+        restriction = added;
+        queues.confineTo(added.inputs());
+    }
+
+    Optional<OperatorWait> describeRestriction(UnaryOperator<String> labels) {
+        return Optional.ofNullable(restriction)
+                .map(own -> new OperatorWait(OperatorWork.Kind.FILL, labels.apply(own.node()), own.description()));
     }
 
     /** Decides whether the task {@link #holdsRecords} until its next turn. Unlike the other orders, that needs no open task. */
@@ -65,6 +82,10 @@ final class TaskOrders implements OffsetKeeper {
         if (refresh != null && !refresh.isDone()) {
             return false;
         }
+        if (restriction != null && restriction.isOver().getAsBoolean()) {
+            restriction = null;
+            queues.release();
+        }
         Orders latest = source.latest();
         if (latest != applied || refresh != null) {
             refresh = null;
@@ -81,7 +102,7 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     boolean holds(Hold hold) {
-        return applied.holds(hold);
+        return applied.holds(hold) || (restriction != null && (hold == Hold.REPLAYS || hold == Hold.WALL_CLOCK));
     }
 
     /** Returns whether a command waits for the task's work, which must then not wait for the commit interval. */

@@ -130,7 +130,9 @@ public final class TaskReporter {
         TransactionCounters counters = transaction.counters();
         if (nowMs >= timeDueMs || counters != countersAtTime) {
             time = intake.time().status(labels);
-            operatorWait = pipeline.sources().describeWait(labels);
+            operatorWait = pipeline.sources()
+                    .describeWait(labels)
+                    .or(() -> intake.orders().describeRestriction(labels));
             countersAtTime = counters;
             timeDueMs = nowMs + TIME_STATUS_INTERVAL_MS;
         }

@@ -9,7 +9,9 @@ import io.streamwright.Strictness;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
+import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
@@ -97,12 +99,13 @@ public final class DeploymentCheck {
     private final Set<String> missingChangelogs = new HashSet<>();
 
     private boolean needsRecording;
+    private boolean needsAgeLimits;
     private boolean hasJoined;
     private boolean ignoresPartitioner;
     // Volatile: read without the lock.
     private volatile String topicId = "";
     private volatile DeploymentImage image;
-    private volatile Optional<RecordedFill> recordedFill = Optional.empty();
+    private volatile Optional<RowTransit> transit = Optional.empty();
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
@@ -189,9 +192,28 @@ public final class DeploymentCheck {
             RepairMark.refuseStart(topics, applicationId, Deployment.EMPTY);
             hasJoined = true;
         }
-        if (!needsRecording) {
-            return;
+        if (needsRecording) {
+            write();
         }
+        if (needsAgeLimits) { // only now do the new topics exist
+            fills.obey(AgeLimits.of(fills.plan(), topic -> settingsOf(topic.resolve(applicationId))));
+            needsAgeLimits = false;
+        }
+    }
+
+    /** Falls back on the settings with which the application creates the topic. */
+    private Map<String, String> settingsOf(String topic) {
+        Optional<Map<String, String>> effective =
+                topics.names().contains(topic) ? topics.effectiveConfig(topic) : Optional.empty();
+        return effective
+                .or(() -> layout.internalTopics().stream()
+                        .filter(spec -> spec.name().equals(topic))
+                        .map(TopicSpec::config)
+                        .findAny())
+                .orElse(Map.of());
+    }
+
+    private void write() {
         try {
             deploymentTopic.createIfMissing(config.topicSettings());
             deploymentTopic.read(); // an instance that may not read the record must not write it
@@ -236,13 +258,17 @@ public final class DeploymentCheck {
     }
 
     private void follow(Optional<RecordedFill> next) {
-        recordedFill = next;
+        var lookups = new LookupWait(
+                topology, applicationId, next.map(RecordedFill::incomplete).orElse(Set.of()));
+        transit = next.map(recorded -> new RowTransit(recorded, lookups));
+        fills.await(lookups);
+        needsAgeLimits = next.isPresent();
         fills.follow(next.map(RecordedFill::fill).orElse(Fill.NONE));
     }
 
     /** Returns the job that removes the fill from the record when it is finished. */
     public FillEnd fillEnd(Jitter jitter) {
-        return new FillEnd(writer, topics, applicationId, () -> recordedFill, jitter);
+        return new FillEnd(writer, topics, applicationId, () -> transit, jitter);
     }
 
     /** Returns the id that the {@link DeploymentTopic} had at the last check; empty if it is missing or has none. */
@@ -301,12 +327,16 @@ public final class DeploymentCheck {
         Optional<RecordedFill> planned = fillCheck.plan(after, missingChangelogs, accepted, clock.nowMs(), report);
         Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
         report.filled(fill);
+        var owners = new NameOwners(topology, before, after);
         stores.forEach((name, store) -> {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
             StoreRecord ofRows = now.topic().isEmpty() || existing.contains(now.topic()) ? old : null;
-            Optional<String> conflict = compatibility.conflict(store, old, now);
-            conflict.ifPresent(reason -> report.incompatible(Kind.STATE, name, reason));
+            Optional<String> conflict = compatibility.conflict(
+                    store, old, now, owners.isUnnamed(name) && !fill.cleared().contains(name));
+            conflict.ifPresentOrElse(
+                    reason -> report.incompatible(Kind.STATE, name, reason),
+                    () -> owners.verify(name, () -> compatibility.mayHaveRows(now), report));
             boolean hasSameFormat = conflict.isEmpty()
                     || (old != null
                             && old.shape().equals(now.shape())

@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.fill.FillPlan;
+import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.StoreRecord;
@@ -43,8 +44,24 @@ record FillCheck(
         Map<String, StoreRecord> before,
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed) {
 
-    /** Returns the fill for the stores of the starting topology. */
+    /** Returns the fill for the stores of the starting topology. It has no targets if lookups only wait for an earlier one. */
     Optional<RecordedFill> plan(
+            Map<String, StoreRecord> now,
+            Set<String> missingChangelogs,
+            AcceptedChanges accepted,
+            long nowMs,
+            DeploymentReport report) {
+        Optional<RecordedFill> next = choose(now, missingChangelogs, accepted, nowMs, report);
+        Set<String> earlier = Sets.difference(
+                RecordedFill.in(before).map(RecordedFill::incomplete).orElse(Set.of()),
+                next.map(RecordedFill::fill).orElse(Fill.NONE).targets());
+        return new LookupWait(topology, applicationId, earlier).isOver()
+                ? next
+                : Optional.of(next.orElseGet(() -> offsets().begin(Fill.NONE, topology, layout))
+                        .after(earlier));
+    }
+
+    private Optional<RecordedFill> choose(
             Map<String, StoreRecord> now,
             Set<String> missingChangelogs,
             AcceptedChanges accepted,
@@ -58,7 +75,10 @@ record FillCheck(
                 RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
         StoreChanges changes = changes(now, missingChangelogs);
-        if (unfinished.isPresent() && offsets().canContinue(unfinished.get(), topology)) {
+        var owners = new NameOwners(topology, before, now);
+        if (unfinished.isPresent()
+                && offsets().canContinue(unfinished.get(), topology)
+                && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)) {
             // Its stores were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
             Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, unreported).targets);

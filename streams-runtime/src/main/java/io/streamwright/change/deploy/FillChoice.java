@@ -29,7 +29,10 @@ import java.util.stream.Stream;
  * that applies to a new store, to one that returns, and to those behind them. But nothing has changed behind a store that only
  * materializes an existing operator. And a store is never cleared if it may have more than its tables can give.
  *
- * <p>Each cause is a change of the stores, so the group has no instance of the previous topology. Used for one check.
+ * <p>An operator is rebuilt whole, so a foreign-key join loses its subscriptions with its results.
+ *
+ * <p>Each cause but a swap of generated names is a change of the stores, so the group has no instance of the previous topology. Used
+ * for one check.
  */
 final class FillChoice {
     final Set<String> targets = new HashSet<>();
@@ -41,6 +44,7 @@ final class FillChoice {
     private final Flow flow;
     private final Map<String, Ancestry> ancestries;
     private final StoreChanges changes;
+    private final NameOwners owners;
     private final Fill unfinished;
     private final DeploymentReport report;
 
@@ -51,6 +55,7 @@ final class FillChoice {
         this.flow = new Flow(topology);
         this.ancestries = Ancestry.of(tables);
         this.changes = changes;
+        this.owners = new NameOwners(topology, changes.before(), changes.now());
         this.unfinished = unfinished;
         this.report = report;
         var names = new FillPlan(topology, Fill.NONE);
@@ -66,6 +71,26 @@ final class FillChoice {
             } else if (changes.isDescribed(name)) {
                 chooseStore(table, name);
             }
+        }
+        tables.all().stream()
+                .filter(table -> table.kind() == Kind.SUBSCRIPTIONS)
+                .forEach(this::chooseSubscriptions);
+    }
+
+    /** Subscriptions hold the foreign keys that the former logic has extracted. They stay only while results of theirs do. */
+    private void chooseSubscriptions(TableOperator subscriptions) {
+        String name = storeOf(subscriptions);
+        List<TableOperator> readers = tables
+                .behind(subscriptions, next -> next.store().isEmpty())
+                .stream()
+                .filter(next -> next.store().isPresent() || next.kind() == Kind.TO_STREAM)
+                .toList();
+        if (isWhole(subscriptions)
+                && !report.accepts(OUTDATED, name)
+                && !readers.isEmpty()
+                && readers.stream().allMatch(this::emitsAllRows)) {
+            targets.add(name);
+            cleared.add(name);
         }
     }
 
@@ -182,7 +207,7 @@ final class FillChoice {
     }
 
     private boolean isOutdated(TableOperator table, String name) {
-        if (followsRebuild(table) || changes.mayHaveChangedHands(name)) {
+        if (followsRebuild(table) || hasChangedHands(table, name)) {
             return true;
         }
         Ancestry now = ancestryOf(table);
@@ -203,6 +228,17 @@ final class FillChoice {
         return false;
     }
 
+    /** Doubt is enough, since a rebuild is refused if it would lose anything. */
+    private boolean hasChangedHands(TableOperator table, String name) {
+        boolean isProven = !table.isBuffer() && owners.proofOfChange(name).isPresent();
+        if (isProven && owners.keepsAllNames()) {
+            report.warning("store " + name
+                    + " is rebuilt, because unnamed operators have swapped places. If an instance of the previous"
+                    + " version still runs, stop all instances, and rebuild the store again by naming it");
+        }
+        return isProven || owners.isInDoubt(name, changes::isSurelyAdded);
+    }
+
     private boolean startsEmpty(TableOperator table) {
         return !table.isDerived()
                 && table.store()
@@ -211,10 +247,14 @@ final class FillChoice {
     }
 
     private boolean followsRebuild(TableOperator table) {
-        return stored(tables.before(table))
-                .filter(other -> !other.isBuffer())
-                .map(FillChoice::storeOf)
-                .anyMatch(store -> targets.contains(store) && !quiet.contains(store));
+        return tables.before(table).stream().anyMatch(this::emitsAllRows);
+    }
+
+    private boolean emitsAllRows(TableOperator table) {
+        return !table.isBuffer()
+                && table.store()
+                        .filter(store -> targets.contains(store) && !quiet.contains(store))
+                        .isPresent();
     }
 
     /** Returns whether a store's operator has run before without it, as shown by its subscriptions or by what exists behind it. */
@@ -229,13 +269,14 @@ final class FillChoice {
         List<TableOperator> whole =
                 tables.behind(table).stream().filter(this::isWhole).toList();
         if (whole.isEmpty()) {
-            if (tables
-                    .behind(
-                            table,
-                            other -> other.kind() == Kind.TRANSFORMATION
-                                    && other.store().isEmpty())
-                    .stream()
-                    .anyMatch(other -> other.kind() == Kind.TO_STREAM && awaitsRows(other))) {
+            if (changes.takesOverOutputs(name)
+                    || tables
+                            .behind(
+                                    table,
+                                    other -> other.kind() == Kind.TRANSFORMATION
+                                            && other.store().isEmpty())
+                            .stream()
+                            .anyMatch(other -> other.kind() == Kind.TO_STREAM && awaitsRows(other))) {
                 return false;
             }
             return table.kind() == Kind.FOREIGN_KEY_JOIN

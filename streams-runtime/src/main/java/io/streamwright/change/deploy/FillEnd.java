@@ -6,6 +6,7 @@ import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Jitter;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a fill from the deployment record once all tasks have done their part. From then on, nothing depends on their
- * offset metadata, which tools and Kafka Streams erase.
+ * Removes a fill from the deployment record once all tasks have done their part, and no lookup waits for its rows. From then
+ * on, nothing depends on their offset metadata, which tools and Kafka Streams erase.
  *
  * <p>Thread-safe: one check runs at a time.
  */
@@ -27,11 +28,14 @@ public final class FillEnd {
     private final DeploymentWriter writer;
     private final LogTopics topics;
     private final String applicationId;
-    private final Supplier<Optional<RecordedFill>> recorded;
+    private final Supplier<Optional<RowTransit>> recorded;
     private final Jitter jitter;
-    private final AtomicBoolean isCheckingOrDone = new AtomicBoolean();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    // Guarded by isCheckingOrDone.
+    // Volatile: read before a check starts. Recording the deployment may replace the fill that was verified.
+    private volatile Optional<RowTransit> ended = Optional.empty();
+
+    // Guarded by isChecking.
     private int failures;
     private long checksToSkip;
 
@@ -39,7 +43,7 @@ public final class FillEnd {
             DeploymentWriter writer,
             LogTopics topics,
             String applicationId,
-            Supplier<Optional<RecordedFill>> recorded,
+            Supplier<Optional<RowTransit>> recorded,
             Jitter jitter) {
         this.writer = writer;
         this.topics = topics;
@@ -50,19 +54,27 @@ public final class FillEnd {
 
     /** Starts a check, unless there is no fill. Call it periodically. */
     public void poll(Executor background) {
-        Optional<RecordedFill> fill = recorded.get();
-        if (fill.isPresent() && isCheckingOrDone.compareAndSet(false, true)) {
-            background.execute(() -> isCheckingOrDone.set(removeIfFinished(fill.get())));
+        Optional<RowTransit> fill = recorded.get();
+        if (fill.isPresent() && !fill.equals(ended) && isChecking.compareAndSet(false, true)) {
+            background.execute(() -> {
+                if (removeIfFinished(fill.get())) {
+                    ended = fill;
+                }
+                isChecking.set(false);
+            });
         }
     }
 
-    private boolean removeIfFinished(RecordedFill own) {
+    private boolean removeIfFinished(RowTransit transit) {
+        RecordedFill own = transit.recorded();
         if (checksToSkip > 0) {
             checksToSkip--;
             return false;
         }
         try {
-            if (!new FillOffsets(topics.lastCommittedOffsets(applicationId)).isFinished(own, topics.names())) {
+            var offsets = new FillOffsets(topics.lastCommittedOffsets(applicationId));
+            Set<String> existing = topics.names();
+            if (!transit.advance(offsets, existing, topics) || !offsets.isFinished(own, existing)) {
                 return false;
             }
             Deployment before = writer.topic().read().deployment();
@@ -72,7 +84,7 @@ public final class FillEnd {
             LOG.info(
                     "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",
                     applicationId,
-                    own.fill().targets());
+                    own.incomplete());
             return true;
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             // All instances see the end at once, and their writers fence each other.

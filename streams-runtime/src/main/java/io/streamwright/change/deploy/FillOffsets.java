@@ -7,9 +7,11 @@ import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.Blueprint;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -34,11 +36,21 @@ record FillOffsets(Map<TopicPartition, OffsetAndMetadata> committed) {
 
     /** Returns whether all tasks have done their part. An input that was deleted has none. */
     boolean isFinished(RecordedFill recorded, Set<String> existingTopics) {
+        return haveAllTasks(recorded, existingTopics, FillPlan::isDone);
+    }
+
+    /** Returns whether all rows for stores have at least reached their first topic. */
+    boolean areRowsSent(RecordedFill recorded, Set<String> existingTopics) {
+        return haveAllTasks(recorded, existingTopics, FillPlan::hasFedStores);
+    }
+
+    private boolean haveAllTasks(
+            RecordedFill recorded, Set<String> existingTopics, BiPredicate<Fill, SavedTimes> state) {
         return Maps.filterKeys(recorded.inputs(), existingTopics::contains).entrySet().stream()
                 .allMatch(input -> IntStream.range(0, input.getValue()).allMatch(partition -> {
                     OffsetAndMetadata offset = committed.get(new TopicPartition(input.getKey(), partition));
                     return offset != null
-                            && FillPlan.isDone(
+                            && state.test(
                                     recorded.fill(),
                                     CommittedTime.decode(offset.metadata()).saved());
                 }));

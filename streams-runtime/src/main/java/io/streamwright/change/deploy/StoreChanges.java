@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import io.streamwright.control.StoreRecord;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,24 +112,24 @@ record StoreChanges(
                         .orElse(true));
     }
 
-    /**
-     * Returns whether a generated name may have passed to another operator. That takes a store of the same kind that is added or
-     * removed, and outputs that do not tell the two apart.
-     */
-    boolean mayHaveChangedHands(String store) {
-        StoreRecord next = Objects.requireNonNull(now.get(store));
-        StoreRecord old = before.getOrDefault(store, next);
-        Map<String, StoreRecord> changed = new HashMap<>(removed());
-        // Without a record, an empty changelog may be that of a store that has had no row yet.
-        changed.putAll(Maps.filterEntries(
-                now,
-                peer -> !isKept(peer.getKey())
-                        && (!before.isEmpty()
-                                || missingChangelogs.contains(peer.getValue().topic()))));
-        return Maps.filterKeys(changed, PendingWorkCheck.peersOf(store, old, changed)::contains).values().stream()
-                .anyMatch(peer -> !next.outputs().containsAll(old.outputs())
-                        || (peer.outputs().equals(old.outputs())
-                                && Ancestry.in(peer).equals(Ancestry.in(next))));
+    /** Returns whether this deployment removes a named store of a derived table that had just the outputs of another. */
+    boolean takesOverOutputs(String store) {
+        Set<String> outputs = Objects.requireNonNull(now.get(store)).outputs();
+        return !outputs.isEmpty()
+                && removed().entrySet().stream()
+                        .anyMatch(old -> old.getValue().outputs().equals(outputs)
+                                && Ancestry.in(old.getValue()).isPresent()
+                                && !DeclaredStore.GENERATED_NUMBER
+                                        .matcher(old.getKey())
+                                        .find());
+    }
+
+    /** Without a record, an empty changelog may be that of a store that has had no row yet. */
+    boolean isSurelyAdded(String store) {
+        return !isKept(store)
+                && (!before.isEmpty()
+                        || missingChangelogs.contains(
+                                Objects.requireNonNull(now.get(store)).topic()));
     }
 
     private Map<String, StoreRecord> removed() {

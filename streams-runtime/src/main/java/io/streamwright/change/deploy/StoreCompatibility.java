@@ -37,8 +37,10 @@ final class StoreCompatibility {
      * @param before the store's description from an earlier run; null if the store is new, or was written by a version
      *     that saved no descriptions
      * @param now its description in the topology that is starting
+     * @param inheritsRows whether it has a generated name, and keeps the rows that it finds
      */
-    Optional<String> conflict(DeclaredStore store, @Nullable StoreRecord before, StoreRecord now) {
+    Optional<String> conflict(
+            DeclaredStore store, @Nullable StoreRecord before, StoreRecord now, boolean inheritsRows) {
         if (before == null) {
             return missingRows(store, now);
         }
@@ -49,9 +51,19 @@ final class StoreCompatibility {
                     : missingRows(store, now);
         }
         return changedShape(before, now)
-                .or(() -> changedOwner(store, before, now))
+                .or(() -> changedOwner(before, now).filter(any -> inheritsRows))
                 .or(() -> changedPartitions(before, now))
                 .or(() -> changedTopic(before, now));
+    }
+
+    /** Returns whether an earlier run may have written to a store. */
+    boolean mayHaveRows(StoreRecord store) {
+        if (!existingTopics.contains(store.topic())) {
+            return store.topic().isEmpty() && hasProcessed(store.sources());
+        }
+        int count = topics.partitionCounts(Set.of(store.topic())).getOrDefault(store.topic(), 0);
+        List<TopicPartition> partitions = partitionsOf(store.topic(), count);
+        return !topics.startOffsets(partitions).equals(topics.endOffsets(partitions));
     }
 
     private Optional<String> missingRows(DeclaredStore store, StoreRecord now) {
@@ -80,14 +92,11 @@ final class StoreCompatibility {
                         + ". Revert that, or rename the store to start it empty");
     }
 
-    private Optional<String> changedOwner(DeclaredStore store, StoreRecord before, StoreRecord now) {
+    private Optional<String> changedOwner(StoreRecord before, StoreRecord now) {
         // If the old sources are no longer read, the input topic was replaced on purpose.
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
                 && !Collections.disjoint(before.sources(), inputs.keySet());
         return hasMoved
-                        && DeclaredStore.GENERATED_NUMBER
-                                .matcher(store.spec().name())
-                                .find()
                 ? Optional.of("its generated name belonged to an operator on " + before.sources()
                         + " and now belongs to one on " + now.sources()
                         + ". Give each store its old name with Materialized.as")
@@ -127,7 +136,8 @@ final class StoreCompatibility {
     /** Returns whether a source topic still has all records from which the store was built. */
     private boolean isComplete(String source, StoreRecord before) {
         return before.inputs().containsKey(source)
-                && topics.startOffsets(partitionsOf(source)).values().stream().allMatch(offset -> offset == 0);
+                && topics.startOffsets(partitionsOf(source, inputs.getOrDefault(source, 0))).values().stream()
+                        .allMatch(offset -> offset == 0);
     }
 
     /**
@@ -142,8 +152,8 @@ final class StoreCompatibility {
                         committed.offset() > 0 && !committed.metadata().isEmpty());
     }
 
-    private List<TopicPartition> partitionsOf(String topic) {
-        return IntStream.range(0, inputs.getOrDefault(topic, 0))
+    private static List<TopicPartition> partitionsOf(String topic, int count) {
+        return IntStream.range(0, count)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
     }

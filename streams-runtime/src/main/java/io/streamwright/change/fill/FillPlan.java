@@ -3,7 +3,9 @@ package io.streamwright.change.fill;
 import static java.util.Optional.empty;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.change.fill.Stage.Action;
 import io.streamwright.control.Fill;
 import io.streamwright.processor.TaskId;
@@ -14,6 +16,8 @@ import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.Tables;
+import io.streamwright.topology.TopicRef;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -190,6 +194,22 @@ public final class FillPlan {
         return table.store().filter(fill.quiet()::contains).isPresent();
     }
 
+    /** Returns, by the first node of each stage, the topics that get the timestamps of its rows. */
+    SetMultimap<String, TopicRef> writtenTopics() {
+        SetMultimap<String, TopicRef> written = HashMultimap.create();
+        for (Stage stage : stages.values()) {
+            Set<String> reached = isQuiet(stage.table()) ? Set.of(stage.node()) : flow.from(stage.node());
+            topology.sinks().stream()
+                    .filter(sink -> reached.contains(sink.name()))
+                    .forEach(sink -> sink.topic().ifPresent(topic -> written.put(stage.node(), topic)));
+            topology.stores().values().stream()
+                    .filter(store -> store.hasOwnChangelog() && !Collections.disjoint(store.processors(), reached))
+                    .forEach(
+                            store -> written.put(stage.node(), store.changelog().orElseThrow()));
+        }
+        return written;
+    }
+
     List<Stage> stagesOf(TaskId task) {
         return stages.get(task.subtopology());
     }
@@ -212,6 +232,11 @@ public final class FillPlan {
     /** Returns whether an involved task with this offset metadata has done its part of a fill. */
     public static boolean isDone(Fill fill, SavedTimes committed) {
         return hasSent(fill, committed) && committed.get(SKIPS) == SavedTimes.NONE;
+    }
+
+    /** Returns whether it has sent its rows to the stores, whatever is left to do for outputs and outdated records. */
+    public static boolean hasFedStores(Fill fill, SavedTimes committed) {
+        return committed.get(SENT) >= fill.id();
     }
 
     /** Returns the highest id of a fill that a task has worked on; negative if there is none. */

@@ -9,6 +9,7 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopologyNode;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class Fills {
 
     // Volatile: set by the thread that checks the deployment.
     private volatile FillPlan plan;
+    private volatile Optional<LookupWait> lookups = Optional.empty();
+    private volatile AgeLimits ageLimits = AgeLimits.NONE;
 
     public Fills(Blueprint topology) {
         this.topology = topology;
@@ -30,19 +33,30 @@ public final class Fills {
         plan = new FillPlan(topology, fill);
     }
 
+    /** Sets the wait of the lookups, before any task opens. */
+    public void await(LookupWait wait) {
+        lookups = Optional.of(wait);
+    }
+
+    /** Sets the limits of the topics that the fill writes, before any task opens. */
+    public void obey(AgeLimits limits) {
+        ageLimits = limits;
+    }
+
     public FillPlan plan() {
         return plan;
     }
 
     /** Gives a new task its part of the fill, if it can have one. */
     public void connect(TaskAccess task) {
+        lookups.ifPresent(wait -> wait.connect(task));
         SubTopology part = task.definition().subTopology();
         if (!concern(part)) {
             return;
         }
         FillPlan current = plan;
         var router = new FillRouter(current, part, task.context(), task.nodes());
-        var fill = new TaskFill(current, task, router);
+        var fill = new TaskFill(current, ageLimits, task, router);
         task.addKeeper(fill);
         task.addSource(fill);
         if (router.hasInputs()) {

@@ -10,15 +10,21 @@ import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Does the work of a {@link Stage} for each key. Confined to the task's thread. */
 final class StageRun implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StageRun.class);
+
     private final Stage stage;
+    private final Optional<AgeLimits.Limit> ageLimit;
     private final boolean isQuiet;
     private final boolean sendsStoredRows;
     private final StoreAccess stores;
@@ -29,8 +35,11 @@ final class StageRun implements AutoCloseable {
     /** Null while a store is cleared of all rows, because they cannot be computed here, or only once. */
     private TableRows.@Nullable Reader rows;
 
-    StageRun(Stage stage, FillPlan plan, StoreAccess stores, NodeCalls nodes, FillRouter router) {
+    private boolean hasWarnedOfAge;
+
+    StageRun(Stage stage, FillPlan plan, AgeLimits ageLimits, StoreAccess stores, NodeCalls nodes, FillRouter router) {
         this.stage = stage;
+        this.ageLimit = ageLimits.behind(stage.node());
         this.isQuiet = plan.isQuiet(stage.table());
         this.sendsStoredRows = stage.action() == Stage.Action.SEND
                 && plan.tables().parentsOf(stage.table()).get(0).store().equals(Optional.of(stage.keyStore()));
@@ -64,8 +73,8 @@ final class StageRun implements AutoCloseable {
 
     private void handle(Object key, @Nullable ValueAndTimestamp<?> row, long storedMs) {
         Object value = row == null ? null : row.value();
-        long timestamp = row == null || row.timestamp() < 0 ? storedMs : row.timestamp();
-        boolean isLive = value != null && !isExpired(timestamp);
+        long rowMs = row == null || row.timestamp() < 0 ? storedMs : row.timestamp();
+        boolean isLive = value != null && !isExpired(rowMs);
         boolean applies = switch (stage.action()) {
             case CLEAR -> !isLive;
             case COMPUTE -> isLive;
@@ -74,6 +83,7 @@ final class StageRun implements AutoCloseable {
             case REFRESH -> true;
         };
         if (applies) {
+            long timestamp = ageLimit.isPresent() ? within(ageLimit.get(), rowMs) : rowMs;
             switch (stage.action()) {
                 case CLEAR -> write(key, null, timestamp);
                 case COMPUTE -> write(key, value, timestamp);
@@ -83,6 +93,22 @@ final class StageRun implements AutoCloseable {
                             new Record<@Nullable Object, @Nullable Object>(key, new Change<>(value, null), timestamp));
             }
         }
+    }
+
+    private long within(AgeLimits.Limit limit, long rowMs) {
+        long timestamp = limit.accepted(rowMs, stores.task().clock().nowMs());
+        if (timestamp != rowMs && !hasWarnedOfAge) {
+            hasWarnedOfAge = true;
+            LOG.warn(
+                    "task {} fills {} with rows that are too old for topic {}, which has message.timestamp.before.max.ms={}. They get a"
+                            + " timestamp of about {}. To keep their own, raise that limit, and rename the store to fill it again",
+                    stores.task().environment().taskId(),
+                    stage.target(),
+                    limit.topic(),
+                    limit.maxAgeMs(),
+                    Instant.ofEpochMilli(timestamp));
+        }
+        return timestamp;
     }
 
     private boolean isExpired(long timestamp) {

@@ -34,6 +34,7 @@ final class TaskFill implements WorkSource, OffsetKeeper {
     private static final String STAGE = "fill/stage";
 
     private final FillPlan plan;
+    private final AgeLimits ageLimits;
     private final TaskAccess task;
     private final TaskId id;
     private final List<Stage> stages;
@@ -52,8 +53,9 @@ final class TaskFill implements WorkSource, OffsetKeeper {
     /** Null until the current stage runs. */
     private @Nullable StageRun run;
 
-    TaskFill(FillPlan plan, TaskAccess task, FillRouter router) {
+    TaskFill(FillPlan plan, AgeLimits ageLimits, TaskAccess task, FillRouter router) {
         this.plan = plan;
+        this.ageLimits = ageLimits;
         this.task = task;
         this.id = task.context().environment().taskId();
         this.stages = plan.stagesOf(id);
@@ -127,7 +129,7 @@ final class TaskFill implements WorkSource, OffsetKeeper {
         KeyScan keys = requireNonNull(scan);
         if (run == null) {
             task.flushCaches();
-            run = new StageRun(stage, plan, stores, task.nodes(), router);
+            run = new StageRun(stage, plan, ageLimits, stores, task.nodes(), router);
         }
         Listed<Object> key = keys.next();
         if (key != null) {

@@ -35,6 +35,7 @@ public final class InputQueue {
     private long bytes;
     private int size;
     private InputLimits limits = InputLimits.NONE;
+    private boolean isSuspended;
 
     /** The number of records at the back of the queue that are beyond its limit. */
     private int hidden;
@@ -101,12 +102,26 @@ public final class InputQueue {
         countHidden();
     }
 
+    /** Returns whether a {@link Restriction} hides all records, whatever the limits. */
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    void suspend(boolean suspends) {
+        isSuspended = suspends;
+        countHidden();
+    }
+
+    private long limit() {
+        return isSuspended ? 0 : limits.limitOf(partition);
+    }
+
     public boolean isAtLimit() {
-        return consumedOffset() >= limits.limitOf(partition);
+        return consumedOffset() >= limit();
     }
 
     private void countHidden() {
-        long limit = limits.limitOf(partition);
+        long limit = limit();
         hidden = limit >= fetchedOffset
                 ? 0
                 : (int) fetched.stream()

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class InputQueues {
     private final long maxIdleMs;
     private long waitingSinceMs = NOT_WAITING;
     private boolean holdsBack;
+    private boolean isConfined;
 
     /**
      * Groups the queues of a task, one per partition.
@@ -42,6 +44,17 @@ public final class InputQueues {
 
     public Collection<InputQueue> all() {
         return byPartition.values();
+    }
+
+    /** Hides the records of all other partitions, until {@link #release}. */
+    public void confineTo(Set<TopicPartition> inputs) {
+        isConfined = true;
+        all().forEach(queue -> queue.suspend(!inputs.contains(queue.partition())));
+    }
+
+    public void release() {
+        isConfined = false;
+        all().forEach(queue -> queue.suspend(false));
     }
 
     /** Returns whether {@code max.task.idle.ms} rules out any wait for another partition. */
@@ -138,7 +151,7 @@ public final class InputQueues {
     public List<TopicPartition> awaited() {
         return holdsBack && nonEmptyCount() > 0
                 ? all().stream()
-                        .filter(queue -> queue.size() == 0)
+                        .filter(queue -> queue.size() == 0 && !queue.isSuspended())
                         .map(InputQueue::partition)
                         .toList()
                 : List.of();
@@ -156,6 +169,7 @@ public final class InputQueues {
         boolean expectsRecords = false;
         for (InputQueue queue : queues) {
             if (queue.size() == 0
+                    && !queue.isSuspended()
                     && (queue.fetchedOffset() < queue.limits().endOf(queue.partition()) || !areAllBelowEnds())) {
                 if (queue.hidden() > 0 || lag.apply(queue.partition()).orElse(1) > 0) {
                     return false;
@@ -163,7 +177,8 @@ public final class InputQueues {
                 expectsRecords = true;
             }
         }
-        if (!expectsRecords && queues[0].limits().areFinal()) {
+        // The writers of a confined task may be confined too, and then send nothing.
+        if (isConfined || (!expectsRecords && queues[0].limits().areFinal())) {
             return true;
         }
         if (waitingSinceMs == NOT_WAITING) {

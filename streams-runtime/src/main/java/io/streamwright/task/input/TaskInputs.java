@@ -165,7 +165,7 @@ public final class TaskInputs {
         }
         Map.copyOf(lost).forEach((partition, gap) -> {
             InputQueue queue = queues.queue(partition);
-            if (gap.isConfirmed() && queue.size() == 0) {
+            if (gap.isConfirmed() && queue.size() == 0 && !(queue.isSuspended() && queue.hidden() > 0)) {
                 CompletableFuture<Long> reset =
                         resets.computeIfAbsent(partition, any -> lookUpReset(partition, gap.offset()));
                 if (reset.isDone()) {

@@ -1,0 +1,65 @@
+package io.streamwright.change.deploy;
+
+import io.streamwright.change.fill.LookupWait;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.log.LogTopics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Follows the rows of a fill through their topics, and ends the {@link LookupWait} when they are applied.
+ *
+ * <p>Once all rows are sent, each round notes the ends of the carriers and waits until they are committed, which takes every row at
+ * least one topic further. The number of rounds is limited, because another instance may already have let new input in.
+ *
+ * <p>Used by one check of the {@link FillEnd} at a time.
+ */
+final class RowTransit {
+    /** A subscription whose response is stale passes its topics once more. */
+    private static final int ROUNDS_PER_CARRIER = 2;
+
+    private final RecordedFill recorded;
+    private final LookupWait lookups;
+
+    private Map<TopicPartition, Long> ends = Map.of();
+    private int roundsToBegin;
+
+    RowTransit(RecordedFill recorded, LookupWait lookups) {
+        this.recorded = recorded;
+        this.lookups = lookups;
+        this.roundsToBegin = ROUNDS_PER_CARRIER * lookups.carriers().size();
+    }
+
+    RecordedFill recorded() {
+        return recorded;
+    }
+
+    /** Takes offsets that were just read, and returns whether no lookup waits any more. */
+    boolean advance(FillOffsets offsets, Set<String> existing, LogTopics topics) {
+        if (lookups.isOver() || !offsets.areRowsSent(recorded, existing)) {
+            return lookups.isOver();
+        }
+        List<TopicPartition> partitions = topics.partitionCounts(lookups.carriers()).entrySet().stream()
+                .flatMap(topic -> IntStream.range(0, topic.getValue())
+                        .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
+                .toList();
+        Map<TopicPartition, Long> read = new HashMap<>(topics.startOffsets(partitions));
+        offsets.committed().forEach((input, offset) -> read.merge(input, offset.offset(), Math::max));
+        if (roundsToBegin > 0 && hasReachedEnds(read)) {
+            ends = topics.endOffsets(partitions);
+            roundsToBegin--;
+        }
+        if (hasReachedEnds(read)) { // those of the last round, or the carriers are empty
+            lookups.end();
+        }
+        return lookups.isOver();
+    }
+
+    private boolean hasReachedEnds(Map<TopicPartition, Long> read) {
+        return ends.entrySet().stream().allMatch(end -> read.getOrDefault(end.getKey(), 0L) >= end.getValue());
+    }
+}

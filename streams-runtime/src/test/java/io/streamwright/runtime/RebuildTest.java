@@ -1,0 +1,387 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ObjectArrays;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.dsl.operator.AggregateTable;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.TimestampedKeyValueStore;
+import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.testing.Warnings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator is rebuilt whole, and a store stays with its operator. An order's value is its seller and its buyer. */
+@Tag("slow")
+final class RebuildTest {
+    private static final String FIRST_STORE = "KSTREAM-AGGREGATE-STATE-STORE-0000000001";
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+    @TempDir(factory = InMemoryTempDir.class)
+    Path directory;
+
+    private AppHarness harness;
+
+    @BeforeEach
+    void createTopics() {
+        harness = new AppHarness(directory);
+        List.of("orders", "cities", "events", "a", "b").forEach(topic -> harness.createTopic(topic, 2));
+        harness.write("orders", "o1", "bob ann");
+        harness.write("cities", "ann", "rome", "bob", "oslo");
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void foreignKeyIsFixedAndRolledBack_formerSubscriptionsAreGone(boolean storeIsBehindTheJoin) {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> to(
+                "a",
+                storeIsBehindTheJoin
+                        ? cityOf(builder, person, Materialized.with(null, null))
+                                .mapValues(city -> city, Materialized.as("city" + person))
+                        : cityOf(builder, person, Materialized.as("city" + person)));
+        run(version.apply(0));
+        run(version.apply(1));
+        harness.write("cities", "bob", "bern");
+
+        run(version.apply(1));
+
+        assertThat(table("a")).isEqualTo("{o1=rome}");
+
+        run(version.apply(0));
+        harness.write("cities", "ann", "riga");
+        run(version.apply(0));
+
+        assertThat(table("a")).isEqualTo("{o1=bern}");
+    }
+
+    @Test
+    void storeIsRenamedAndGetsAFurtherStep_itsOutputIsCorrected() {
+        run(builder -> to("a", orders(builder).mapValues(order -> order, Materialized.as("wrong"))));
+
+        run(builder -> to(
+                "a",
+                orders(builder).mapValues(order -> order + "!").mapValues(order -> order, Materialized.as("mended"))));
+
+        assertThat(table("a")).isEqualTo("{o1=bob ann!}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b a", "a b, b a", "a b, b", "a, b a:named", "a, - a"})
+    void generatedNameOfAStreamsStoreChangesHands_isRefusedOrWarns(String before, String after) {
+        harness.write("events", "ann", "x");
+        run(tallies(before));
+
+        assertThatThrownBy(() -> run(tallies(after)))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContainingAll("state:" + FIRST_STORE, "has passed to another operator");
+        assertThat(warningsOf(tallies(after), "streamwright.strict", "false"))
+                .contains("has passed to another operator");
+        assertThat(warningsOf(tallies(after))).doesNotContain("another operator");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a b, a", "b, b", "b:named a:" + FIRST_STORE + ", a", "b:" + FIRST_STORE + " a:named, b"})
+    void storeStaysWithItsOperator_keepsItsRowsWithoutAWarning(String after, String output) {
+        harness.write("events", "ann", "x");
+        run(tallies("a"));
+        harness.write("events", "ann", "x");
+
+        assertThat(warningsOf(tallies(after))).doesNotContain("another operator");
+
+        assertThat(table(output)).isEqualTo("{ann=2}");
+    }
+
+    @Test
+    void emptyStoreChangesHands_starts() {
+        run(tallies("a"));
+
+        assertThat(warningsOf(tallies("b a"))).doesNotContain("another operator");
+    }
+
+    @Test
+    void outputsDoNotTellUnnamedStoresApart_warns() {
+        harness.write("events", "ann", "x");
+        run(tallies("-"));
+
+        assertThat(warningsOf(tallies("b -")))
+                .contains("store " + FIRST_STORE + " has the rows of another operator if");
+    }
+
+    @Test
+    void unnamedTablesSwapPlaces_areRebuilt() {
+        Function<List<String>, Consumer<StreamsBuilder>> version = outputs -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            outputs.forEach(output -> to(
+                    output,
+                    orders.groupBy((id, order) -> KeyValue.pair(output, id)).count()));
+        };
+        run(version.apply(List.of("a", "b")));
+        harness.write("orders", "o2", "ann bob");
+
+        run(version.apply(List.of("b", "a")));
+
+        assertThat(List.of(table("a"), table("b"))).containsExactly("{a=2}", "{b=2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-1"})
+    void streamLooksUpARebuiltTable_waitsForAllRows(String maxIdleMs) {
+        writeOrders();
+        run(lookup("counts", () -> {}));
+        harness.write("events", "ann", "x");
+
+        run(lookup("mended", () -> {}), "max.task.idle.ms", maxIdleMs);
+
+        assertThat(table("a")).isEqualTo("{ann=41}");
+    }
+
+    @Test
+    void processorLooksUpARebuiltJoin_waitsForAllRows() {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> {
+            String store = "city" + person;
+            cityOf(builder, person, Materialized.as(store));
+            builder.<String, String>stream("events")
+                    .process(() -> new Lookup(store), store)
+                    .to("a");
+        };
+        run(version.apply(0));
+        harness.write("events", "o1", "x");
+
+        run(version.apply(1));
+
+        assertThat(table("a")).isEqualTo("{o1=rome}");
+    }
+
+    @Test
+    void rowsOfARebuildAreJoinedAsAStream_getTheirOwnTableFirst() {
+        run(builder -> counts(builder, "counts", () -> {}));
+        harness.write("events", "ann", "x");
+
+        run(builder -> {
+            KTable<String, String> cities = builder.table(
+                    "cities", Consumed.<String, String>as("load").withLoadFirst(), Materialized.as("cities"));
+            KTable<String, String> counts = counts(builder, "mended", () -> {});
+            builder.<String, String>stream("events")
+                    .leftJoin(counts, (event, count) -> count)
+                    .to("a");
+            counts.toStream().leftJoin(cities, (count, city) -> city).to("b");
+        });
+
+        assertThat(List.of(table("a"), table("b"))).containsExactly("{ann=1}", "{ann=rome}");
+    }
+
+    @Test
+    void restartsBeforeTheSentRowsAreApplied_streamStillWaits() {
+        writeOrders();
+        run(lookup("counts", () -> {}));
+        harness.write("events", "ann", "x");
+        for (int start = 0; start < 2; start++) {
+            try (StreamsApp app = harness.app(
+                    build(lookup("mended", () -> {
+                        throw new IllegalStateException("unapplied");
+                    })),
+                    harness.settings())) {
+                app.start();
+                assertThat(AppHarness.awaitFailure(app)).hasRootCauseMessage("unapplied");
+            }
+        }
+
+        run(lookup("mended", () -> {}));
+
+        assertThat(table("a")).isEqualTo("{ann=41}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tea", "jam"})
+    void groupingChangesWithoutARename_subtractionWarnsOnce(String other) {
+        harness.write("events", "e1", "Tea", "e2", "Tea", "e3", other);
+        Function<UnaryOperator<String>, Consumer<StreamsBuilder>> version =
+                group -> builder -> builder.<String, String>table("events")
+                        .groupBy((id, product) -> KeyValue.pair(group.apply(product), id))
+                        .count(Materialized.as("counts"));
+        run(version.apply(product -> product));
+        harness.write("events", "e1", null, "e2", null);
+
+        assertThat(Warnings.of(AggregateTable.class, () -> run(version.apply(Ascii::toLowerCase))))
+                .singleElement()
+                .asString()
+                .contains("store counts subtracts a row from a group that has none", "Rename");
+    }
+
+    @Test
+    void rowsAreTooOldForATopicOfTheFill_onlyTheyGetLaterTimestamps() {
+        long nowMs = System.currentTimeMillis();
+        harness.log()
+                .topics()
+                .create(new TopicSpec(
+                        "strict", 1, Map.of("message.timestamp.before.max.ms", Long.toString(90 * DAY_MS))));
+        harness.write(
+                "orders",
+                List.of(
+                        new ProducerRecord<>("orders", null, nowMs - 91 * DAY_MS, "o1", "bob ann"),
+                        new ProducerRecord<>("orders", null, nowMs - 89 * DAY_MS, "o2", "ann bob")));
+        run(RebuildTest::orders);
+
+        List<String> warnings = Warnings.of(
+                "io.streamwright.change.fill.StageRun",
+                () -> run(builder -> to("strict", counts(builder, "counts", () -> {}))));
+
+        assertThat(warnings).singleElement().asString().contains("store counts", "too old for topic strict");
+        assertThat(harness.readBytes("strict")).hasSize(2).allMatch(row -> row.timestamp() > nowMs - 90 * DAY_MS);
+        assertThat(harness.read("strict")).contains("bob=1@" + (nowMs - 89 * DAY_MS));
+    }
+
+    private void writeOrders() {
+        harness.write(
+                "orders",
+                IntStream.range(0, 40)
+                        .boxed()
+                        .flatMap(n -> Stream.of("k" + n, "bob ann"))
+                        .toArray(String[]::new));
+    }
+
+    private static KTable<String, String> orders(StreamsBuilder builder) {
+        return builder.table("orders", Materialized.as("orders"));
+    }
+
+    private static String person(String order, int index) {
+        return Splitter.on(' ').splitToList(order).get(index);
+    }
+
+    private static KTable<String, String> cityOf(
+            StreamsBuilder builder, int index, Materialized<String, String, KeyValueStore<Bytes, byte[]>> store) {
+        return orders(builder)
+                .join(
+                        builder.<String, String>table("cities", Materialized.as("cities")),
+                        order -> person(order, index),
+                        (order, city) -> city,
+                        store);
+    }
+
+    private static KTable<String, String> counts(StreamsBuilder builder, String store, Runnable forEachRow) {
+        return orders(builder)
+                .groupBy((id, order) -> KeyValue.pair(person(order, 1), id), Grouped.as("by-buyer"))
+                .aggregate(
+                        () -> "0",
+                        (buyer, id, count) -> {
+                            forEachRow.run();
+                            return Integer.toString(Integer.parseInt(count) + 1);
+                        },
+                        (buyer, id, count) -> Integer.toString(Integer.parseInt(count) - 1),
+                        Materialized.as(store));
+    }
+
+    private static Consumer<StreamsBuilder> lookup(String store, Runnable forEachRow) {
+        return builder -> builder.<String, String>stream("events")
+                .leftJoin(counts(builder, store, forEachRow), (event, count) -> count)
+                .to("a");
+    }
+
+    /** Counts a stream once for each {@code OUTPUT} or {@code OUTPUT:STORE}. A dash stands for no output. */
+    private static Consumer<StreamsBuilder> tallies(String operators) {
+        return builder -> {
+            KStream<String, String> events = builder.stream("events");
+            for (String operator : Splitter.on(' ').split(operators)) {
+                List<String> names = Splitter.on(':').splitToList(operator);
+                KStream<String, String> counts = (names.size() == 1
+                                ? events.groupByKey().count()
+                                : events.groupByKey().count(Materialized.as(names.get(1))))
+                        .toStream()
+                        .mapValues(count -> count.toString());
+                if (!operator.equals("-")) {
+                    counts.to(names.get(0));
+                }
+            }
+        };
+    }
+
+    private static void to(String topic, KTable<String, ?> table) {
+        table.toStream().mapValues(value -> Objects.toString(value, null)).to(topic);
+    }
+
+    private String table(String topic) {
+        Map<String, String> rows = new TreeMap<>();
+        harness.read(topic, new StringDeserializer())
+                .forEach(record -> rows.compute(record.key(), (key, old) -> record.value()));
+        return rows.toString();
+    }
+
+    private String warningsOf(Consumer<StreamsBuilder> version, String... settings) {
+        return Warnings.of(DeploymentReport.class, () -> run(version, settings)).toString();
+    }
+
+    private void run(Consumer<StreamsBuilder> version, String... settings) {
+        try {
+            harness.runToEnd(
+                    build(version),
+                    ObjectArrays.concat(
+                            settings,
+                            new String[] {"dsl.store.suppliers.class", AppHarness.IN_MEMORY, "watermark.idle.ms", "50"},
+                            String.class));
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Topology build(Consumer<StreamsBuilder> version) {
+        var builder = new StreamsBuilder();
+        version.accept(builder);
+        return builder.build();
+    }
+
+    private static final class Lookup extends ContextualProcessor<String, String, String, String> {
+        private final String store;
+
+        Lookup(String store) {
+            this.store = store;
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            TimestampedKeyValueStore<String, String> rows = context().getStateStore(store);
+            context().forward(record.withValue(ValueAndTimestamp.getValueOrNull(rows.get(record.key()))));
+        }
+    }
+}
