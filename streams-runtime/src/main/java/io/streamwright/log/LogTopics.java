@@ -205,6 +205,11 @@ public interface LogTopics {
         return Map.of();
     }
 
+    /** Returns, by partition, the offset up to which compaction has run; an empty map if the log does not tell. */
+    default Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+        return Map.of();
+    }
+
     /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
     default boolean expiresOffsets() {
         return false;

@@ -96,6 +96,8 @@ final class Reset {
                 any -> 0L));
         starts.putAll(offsets);
         notes.addAll(inputs.checkGrown(starts));
+        notes.addAll(inputs.checkWhole(Maps.transformValues(
+                starts, start -> options.from().kind() == StartingPoint.Kind.EARLIEST ? 0L : start)));
         checkOwnInput(starts);
         inputs.checkOwnGlobals(inventory.recorded(), starts);
         checkHistory();

@@ -67,7 +67,8 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
             copy.catchUp(reading, Clock.system().monotonicMs());
             return finish(
                     new Cut(reading, topics.startOffsets(Sets.union(inputs, internal)), topics.endOffsets(inputs)),
-                    copy);
+                    copy,
+                    withRows);
         }
     }
 
@@ -102,7 +103,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     }
 
     /** Completes the files of a copy that has reached a cut. */
-    Manifest finish(Cut cut, TopicCopy copy) {
+    Manifest finish(Cut cut, TopicCopy copy, boolean withRows) {
         String id = inventory.application().id();
         Map<String, StoreRecord> deployment = inventory.deployment().stores();
         // The older records of a key are a versioned store's history, and a store that is not described may be one.
@@ -118,15 +119,21 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         List<SavedTopic> topics = new ArrayList<>();
         roles().forEach((topic, role) -> topics.add(
                 save(topic, role, cut, copy, compacted.contains(topic) || topic.equals(new ReplayTopic(id).name()))));
-        return SavedEdits.withoutFinished(
+        Manifest manifest = SavedEdits.withoutFinished(
                 new Manifest(
                         id,
                         Clock.system().nowMs(),
                         deployment,
                         topics,
                         omissions(inventory.own(), deployment),
-                        inventory.recorded()),
+                        inventory.recorded(),
+                        Map.of()),
                 draft);
+        if (SavedInputs.haveExpiredOffsets(manifest)) {
+            manifest = manifest.omitting(List.of("WARNING: the offsets of " + inventory.inputs()
+                    + " had expired or were set by a tool, so the stores may have some of the unread records already"));
+        }
+        return withRows ? SourceRows.save(manifest, inventory.application().log(), draft) : manifest;
     }
 
     private SavedTopic save(String name, Role role, Cut cut, TopicCopy copy, boolean compacts) {

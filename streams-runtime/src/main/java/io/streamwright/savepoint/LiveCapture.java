@@ -175,7 +175,9 @@ final class LiveCapture {
             progress.accept("copying the internal topics while application " + application.id() + " runs");
             found = findCut();
         }
-        return new Saved(new Capture(layout.inventory(), draft, progress).finish(found.cut(), copy), found.outputs());
+        return new Saved(
+                new Capture(layout.inventory(), draft, progress).finish(found.cut(), copy, /* withRows= */ true),
+                found.outputs());
     }
 
     private interface Closing extends AutoCloseable {

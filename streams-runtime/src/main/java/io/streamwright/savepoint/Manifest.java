@@ -42,6 +42,7 @@ import org.apache.kafka.common.Uuid;
  * @param deployment the deployment record
  * @param omissions describes the state that is not in the savepoint
  * @param recorded the files of release d1334c59 end before it, and that release ignores it
+ * @param sourceRows the {@link SourceRows} of each partition, by store. Left out if there are none; earlier releases ignore them
  */
 record Manifest(
         String applicationId,
@@ -49,7 +50,8 @@ record Manifest(
         Map<String, StoreRecord> deployment,
         List<SavedTopic> topics,
         List<String> omissions,
-        RecordedTopics recorded) {
+        RecordedTopics recorded,
+        Map<String, List<RecordFile>> sourceRows) {
     static final String FILE = "manifest";
 
     /** Begins the omission of a savepoint whose user may not have seen all topics. It is stored. */
@@ -65,6 +67,7 @@ record Manifest(
         deployment = ImmutableSortedMap.copyOf(deployment);
         topics = topics.stream().sorted(Comparator.comparing(SavedTopic::name)).toList();
         omissions = List.copyOf(omissions);
+        sourceRows = ImmutableSortedMap.copyOf(sourceRows);
     }
 
     List<SavedTopic> topics(SavedTopic.Role... roles) {
@@ -74,7 +77,9 @@ record Manifest(
     }
 
     List<RecordFile> files() {
-        return topics.stream().flatMap(topic -> topic.files().stream()).toList();
+        return Stream.concat(topics.stream().map(SavedTopic::files), sourceRows.values().stream())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Returns the changelogs of the described stores, by the names of those. */
@@ -114,13 +119,29 @@ record Manifest(
                 Stream.concat(topics.stream().filter(other -> !other.name().equals(topic.name())), Stream.of(topic))
                         .toList(),
                 omissions,
-                recorded);
+                recorded,
+                sourceRows);
     }
 
     Manifest with(String name, StoreRecord store) {
         Map<String, StoreRecord> all = new HashMap<>(deployment);
         all.put(name, store);
-        return new Manifest(applicationId, createdMs, all, topics, omissions, recorded);
+        return new Manifest(applicationId, createdMs, all, topics, omissions, recorded, sourceRows);
+    }
+
+    Manifest withSourceRows(Map<String, List<RecordFile>> rows) {
+        return new Manifest(applicationId, createdMs, deployment, topics, omissions, recorded, rows);
+    }
+
+    Manifest omitting(List<String> more) {
+        return new Manifest(
+                applicationId,
+                createdMs,
+                deployment,
+                topics,
+                Stream.concat(omissions.stream(), more.stream()).toList(),
+                recorded,
+                sourceRows);
     }
 
     byte[] toBytes() {
@@ -139,6 +160,14 @@ record Manifest(
             writeText(out, omission);
         }
         writeText(out, recorded.toText());
+        if (!sourceRows.isEmpty()) {
+            out.writeInt(sourceRows.size());
+            sourceRows.forEach((store, files) -> {
+                writeText(out, store);
+                out.writeInt(files.size());
+                files.forEach(file -> writeFile(out, file));
+            });
+        }
         out.writeInt(Hashing.crc32c().hashBytes(out.toByteArray()).asInt());
         return out.toByteArray();
     }
@@ -153,11 +182,15 @@ record Manifest(
             out.writeLong(partition.committed().offset());
             writeText(out, partition.committed().metadata());
             out.writeLong(partition.endOffset());
-            out.writeInt(partition.file().number());
-            out.writeLong(partition.file().records());
-            out.writeLong(partition.file().sizeBytes());
-            out.writeLong(partition.file().checksum());
+            writeFile(out, partition.file());
         }
+    }
+
+    private static void writeFile(ByteArrayDataOutput out, RecordFile file) {
+        out.writeInt(file.number());
+        out.writeLong(file.records());
+        out.writeLong(file.sizeBytes());
+        out.writeLong(file.checksum());
     }
 
     private static void writeMap(ByteArrayDataOutput out, Map<String, String> map) {
@@ -204,7 +237,11 @@ record Manifest(
                     readList(in, FieldBytes::readText),
                     in.remaining() > Integer.BYTES
                             ? RecordedTopics.parse(readText(in))
-                            : RecordedTopics.derivedFrom(stores.values()));
+                            : RecordedTopics.derivedFrom(stores.values()),
+                    in.remaining() > Integer.BYTES
+                            ? ImmutableMap.copyOf(readList(
+                                    in, same -> Map.entry(readText(same), readList(same, Manifest::readFile))))
+                            : Map.of());
         } catch (IOException e) {
             throw new SavepointException("cannot read " + file + " (" + e + "). Check its permissions", e);
         }
@@ -220,10 +257,11 @@ record Manifest(
     }
 
     private static SavedTopic.Partition readPartition(ByteBuffer in) {
-        return new SavedTopic.Partition(
-                new OffsetAndMetadata(in.getLong(), readText(in)),
-                in.getLong(),
-                new RecordFile(in.getInt(), in.getLong(), in.getLong(), in.getLong()));
+        return new SavedTopic.Partition(new OffsetAndMetadata(in.getLong(), readText(in)), in.getLong(), readFile(in));
+    }
+
+    private static RecordFile readFile(ByteBuffer in) {
+        return new RecordFile(in.getInt(), in.getLong(), in.getLong(), in.getLong());
     }
 
     private static Map<String, String> readMap(ByteBuffer in) {

@@ -95,7 +95,18 @@ final class Redistribution {
                 manifest.omissions().stream()
                         .filter(line -> !line.startsWith("store "))
                         .toList(),
-                manifest.recorded());
+                manifest.recorded(),
+                Maps.transformValues(
+                        Maps.filterKeys(
+                                manifest.sourceRows(),
+                                store -> !requireNonNull(deployment.get(store)).hasOwnChangelog()),
+                        files -> files.stream().map(this::copyOf).toList()));
+    }
+
+    private RecordFile copyOf(RecordFile file) {
+        RecordFile.Writer copy = draft.newFile();
+        file.forEach(directory, copy::add);
+        return copy.finish();
     }
 
     /** Returns the inputs whose whole keys are known to be partitioned by default, because a store's rows were. */
@@ -277,7 +288,11 @@ final class Redistribution {
         List<SavedTopic.Partition> partitions = new ArrayList<>();
         for (SavedTopic.Partition saved : source.partitions()) {
             RecordFile.Writer file = draft.newFile();
-            source.forEachInLog(log, partitions.size(), 0, saved.committed().offset(), file::add);
+            Optional.ofNullable(manifest.sourceRows().get(store))
+                    .ifPresentOrElse(
+                            rows -> rows.get(partitions.size()).forEach(directory, file::add),
+                            () -> source.forEachInLog(
+                                    log, partitions.size(), 0, saved.committed().offset(), file::add));
             partitions.add(SavedTopic.Partition.of(Compaction.of(file.finish(), draft)));
         }
         Map<String, String> sizeLimit = Maps.filterKeys(source.config(), TopicConfig.MAX_MESSAGE_BYTES_CONFIG::equals);

@@ -84,6 +84,8 @@ record Restore(
                 }
             }
             manifest.topics().forEach(topic -> restore(topic, writer, offsets));
+            plan.retained.writeFormerRows(
+                    (rows, count, partition) -> copy(rows, count, partition, LogRecord::headers, writer));
             plan.repeatedInputs.forEach(input -> repeatUnread(input, writer));
             plan.shadow.mark(repair.creation(), writer);
             beforeGrowth.run();

@@ -63,22 +63,29 @@ final class RestorePlan {
     /** The intermediate topics whose unread records are appended again. */
     final List<SavedTopic> repeatedInputs = new ArrayList<>();
 
-    private final Manifest manifest;
+    /** The saved one, with the topics that the restore adds. */
+    final Manifest manifest;
+
+    final SavedInputs retained;
+
     private final Preflight check;
     private final StoppedApplication target;
     private final LogTopics topics;
     private final RestoreOptions options;
     private boolean isSameLog;
 
-    RestorePlan(Manifest manifest, StoppedApplication target, RestoreOptions options, StreamsConfig settings) {
-        this.manifest = manifest;
+    RestorePlan(Savepoint savepoint, StoppedApplication target, RestoreOptions options, StreamsConfig settings) {
+
         this.target = target;
         this.topics = target.log().topics();
         this.options = options;
         this.check = new Preflight(target, options.accepted, SavepointException::new);
-        Set<String> savedInputs = new TreeSet<>(Lists.transform(manifest.topics(Role.INPUT), SavedTopic::name));
+        Set<String> savedInputs =
+                new TreeSet<>(Lists.transform(savepoint.manifest.topics(Role.INPUT), SavedTopic::name));
         check.needGroup();
         this.inventory = Inventory.take(check, savedInputs);
+        this.retained = new SavedInputs(savepoint, inventory, options);
+        this.manifest = retained.withTopicsForFormerRows();
         this.repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
         planDeletion();
         repair.needToDelete(deletedTopics);
@@ -92,6 +99,7 @@ final class RestorePlan {
                         + ". Choose among " + savedInputs));
         this.shadow = new ShadowRestore(manifest, check, options.intermediateTopics, settings);
         manifest.topics(Role.INPUT).forEach(this::planInput);
+        lines.addAll(retained.check(inputOffsets));
         planLaterInputs();
         manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
         checkReplayed();
@@ -258,11 +266,7 @@ final class RestorePlan {
 
     private void planInput(SavedTopic input) {
         String name = input.name();
-        Map<TopicPartition, Long> saved = new HashMap<>();
-        input.partitions()
-                .forEach(partition -> saved.put(
-                        new TopicPartition(name, saved.size()),
-                        partition.committed().offset()));
+        Map<TopicPartition, Long> saved = input.offsets();
         Set<TopicPartition> present = target.partitionsOf(Set.of(name));
         if (present.isEmpty()) {
             Set<String> tables = Maps.filterValues(
@@ -394,7 +398,8 @@ final class RestorePlan {
             Map<TopicPartition, Long> available,
             boolean isSameTopic) {
         String name = input.name();
-        if (isSameTopic && available.equals(saved)) {
+        boolean hasExpired = input.hasLag() && SavedInputs.haveExpiredOffsets(manifest);
+        if (isSameTopic && available.equals(saved) && !hasExpired) {
             inputOffsets.putAll(saved);
             lines.add("continue input " + name + " at the saved offsets");
             return;
@@ -402,7 +407,9 @@ final class RestorePlan {
         StartingPoint start = requireStart(
                 name,
                 isSameTopic
-                        ? "no longer has the saved offsets"
+                        ? hasExpired
+                                ? "had offsets that had expired or were set by a tool, so its records may count twice"
+                                : "no longer has the saved offsets"
                         : input.id().equals(SavedTopic.UNCONFIRMED)
                                 ? "has no id that shows whether it is the saved one"
                                 : "is another topic than the saved one");
@@ -411,7 +418,8 @@ final class RestorePlan {
                 : new Offsets(target.log(), target.id()).of(start, saved.keySet());
         inputOffsets.putAll(chosen);
         // The state already has the records below a saved offset that still applies.
-        inputOffsets.putAll(isSameTopic ? Maps.difference(available, saved).entriesInCommon() : Map.of());
+        inputOffsets.putAll(
+                isSameTopic && !hasExpired ? Maps.difference(available, saved).entriesInCommon() : Map.of());
         lines.add("start input " + name + " at the offsets "
                 + IntStream.range(0, saved.size())
                         .mapToObj(number -> inputOffsets.get(new TopicPartition(name, number)))
@@ -458,6 +466,7 @@ final class RestorePlan {
             Map<TopicPartition, Long> starts = topics.startOffsets(target.partitionsOf(later));
             inputOffsets.putAll(starts);
             lines.addAll(inputs.checkGrown(starts));
+            lines.addAll(inputs.checkWhole(Maps.transformValues(starts, any -> 0L)));
             later.forEach(input -> inputs.checkWrittenAgain(
                     input,
                     manifest.recorded(),

@@ -70,7 +70,7 @@ final class RestoredTopics {
     private final TopicTrial trial;
 
     RestoredTopics(Savepoint savepoint, RestorePlan plan, StreamsConfig settings) {
-        this.manifest = savepoint.manifest;
+        this.manifest = plan.manifest;
         this.plan = plan;
         this.settings = settings;
         this.check = plan.inventory.check();

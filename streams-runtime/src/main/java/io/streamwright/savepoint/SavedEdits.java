@@ -170,19 +170,22 @@ record SavedEdits(StoreImage image) {
     /** Returns a manifest in which these files have the store's edits, and deletes the files that it does not list. */
     Manifest replace(List<RecordFile> files, Manifest manifest, DraftDirectory draft) {
         topic().ifPresent(former -> former.files().forEach(draft::delete));
-        String changelog = RowEdits.changelogOf(manifest.applicationId(), image.name());
+        return withoutFinished(withEdits(manifest, image.name(), image.topic(), files), draft);
+    }
+
+    /** Adds a store's topic of edits, which accepts the same records as the topic of its rows. */
+    static Manifest withEdits(Manifest manifest, String store, SavedTopic rows, List<RecordFile> files) {
+        String changelog = RowEdits.changelogOf(manifest.applicationId(), store);
         Map<String, String> settings =
                 new HashMap<>(new InternalTopicSettings(manifest.recorded().common()).compacted());
-        settings.putAll(Maps.filterKeys(image.topic().config(), name -> name.contains("message.")));
-        return withoutFinished(
-                manifest.with(RowEdits.storeOf(image.name()), StoreRecord.ofEdits(changelog))
-                        .with(new SavedTopic(
-                                changelog,
-                                Role.CHANGELOG,
-                                Uuid.ZERO_UUID,
-                                settings,
-                                Lists.transform(files, SavedTopic.Partition::of))),
-                draft);
+        settings.putAll(Maps.filterKeys(rows.config(), name -> name.contains("message.")));
+        return manifest.with(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog))
+                .with(new SavedTopic(
+                        changelog,
+                        Role.CHANGELOG,
+                        Uuid.ZERO_UUID,
+                        settings,
+                        Lists.transform(files, SavedTopic.Partition::of)));
     }
 
     /** Removes the stores of edits that are empty or orphaned, so that a restore needs no topic for them. */
@@ -203,6 +206,7 @@ record SavedEdits(StoreImage image) {
                 deployment,
                 List.copyOf(topics.values()),
                 manifest.omissions(),
-                manifest.recorded());
+                manifest.recorded(),
+                manifest.sourceRows());
     }
 }

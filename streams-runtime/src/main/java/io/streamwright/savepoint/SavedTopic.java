@@ -6,6 +6,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.topology.SinkDefinition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,12 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
     /** Returns where the application continues in a partition, which may be new. */
     long offsetOf(int number) {
         return partition(number).map(saved -> saved.committed().offset()).orElse(0L);
+    }
+
+    Map<TopicPartition, Long> offsets() {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        partitions.forEach(saved -> offsets.put(new TopicPartition(name, offsets.size()), saved.committed.offset()));
+        return offsets;
     }
 
     boolean hasLag() {

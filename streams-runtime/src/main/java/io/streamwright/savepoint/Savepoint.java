@@ -93,6 +93,10 @@ public final class Savepoint {
                                 .mapToLong(partition -> partition.endOffset()
                                         - partition.committed().offset())
                                 .sum()));
+        manifest.sourceRows()
+                .forEach((name, files) ->
+                        lines.add("source records of store " + name + ", in case of compaction: records="
+                                + files.stream().mapToLong(RecordFile::records).sum()));
         lines.addAll(manifest.omissions());
         return List.copyOf(lines);
     }

@@ -212,9 +212,9 @@ public final class Savepoints {
 
     private List<String> apply(
             Savepoint savepoint, RestoreOptions options, StoppedApplication target, Consumer<Restore> action) {
-        var plan = new RestorePlan(savepoint.manifest, target, options, settings);
+        var plan = new RestorePlan(savepoint, target, options, settings);
         var created = new RestoredTopics(savepoint, plan, settings);
-        action.accept(new Restore(savepoint.directory(), savepoint.manifest, plan, target, created, progress));
+        action.accept(new Restore(savepoint.directory(), plan.manifest, plan, target, created, progress));
         return Stream.concat(plan.lines.stream(), created.lines.stream()).toList();
     }
 

@@ -7,12 +7,14 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
+import io.streamwright.change.input.InputLoss;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -106,12 +108,12 @@ final class SwitchCheck {
         checkRunning(original);
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();
-        if (record.beginning().skipsInput()
-                && !record.beginning().hasState()
-                && own.stores().values().stream().anyMatch(StoreRecord::isStore)) {
+        Set<String> partial = partialInputs(own);
+        if (!partial.isEmpty()) {
             ask(
                     "partial-state",
-                    "the shadow began without a savepoint and behind the first input records, so its state lacks them. Start it from a savepoint. If its results do not depend on them");
+                    "the shadow's state may lack records of " + partial
+                            + ": it began behind them without a savepoint, or retention or compaction had removed them. Start it from a new savepoint. If its results do not depend on them");
         }
         Set<String> inexact = Sets.difference(tables, record.beginning().exactOutputs());
         if (record.beginning().skipsInput() && !inexact.isEmpty()) {
@@ -130,6 +132,27 @@ final class SwitchCheck {
                 shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
         check.conclude();
         return warnings(own);
+    }
+
+    private Set<String> partialInputs(Deployment own) {
+        ShadowRecord.Beginning beginning = record.beginning();
+        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        if (beginning.skipsInput()) {
+            return beginning.hasState()
+                    ? beginning.partialInputs().orElse(Set.of())
+                    : readers.uses().rowKeySet();
+        }
+        return beginning
+                .partialInputs()
+                .orElseGet(() -> RetainedInput.losses(
+                                shadow.application.log(),
+                                Maps.toMap(shadow.application.partitionsOf(record.inputs()), any -> 0L),
+                                readers,
+                                RetainedInput.State.EMPTY)
+                        .stream()
+                        .filter(InputLoss::isLikely)
+                        .map(InputLoss::topic)
+                        .collect(Collectors.toSet()));
     }
 
     private void checkRunning(Party party) {

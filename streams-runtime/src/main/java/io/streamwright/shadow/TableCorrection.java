@@ -1,7 +1,9 @@
 package io.streamwright.shadow;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
 import com.google.common.collect.PeekingIterator;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
@@ -21,7 +23,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Gives each key of an output the value that it has in the shadow, while neither side writes. It can be repeated after an interruption.
@@ -76,13 +77,11 @@ final class TableCorrection {
     }
 
     private boolean hasAllRecords() {
-        return shadow.topics()
-                        .effectiveConfig(output)
-                        .filter(settings -> !settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
-                                .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
-                        .isPresent()
-                && shadow.topics().startOffsets(shadow.application.partitionsOf(Set.of(output))).values().stream()
-                        .allMatch(start -> start == 0);
+        return RetainedInput.from(
+                        shadow.application.log(),
+                        Maps.toMap(shadow.application.partitionsOf(Set.of(output)), any -> 0L))
+                .stream()
+                .allMatch(partition -> partition.startOffset() == 0 && !partition.mayBeCompacted());
     }
 
     private void read(TopicPartition partition, long end, FingerprintSort prints) {

@@ -25,6 +25,7 @@ import io.streamwright.topology.TableStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -35,9 +36,12 @@ import org.jspecify.annotations.Nullable;
  * The format of the store in which the forwarded edits of another store wait for its task.
  *
  * <p>An edit is the changelog record that its row is to have. It is stored under that record's key, as the timestamp (8), the value and
- * the headers, the last two as {@link FieldBytes}.
+ * the headers, the last two as {@link FieldBytes}. A {@linkplain #encodeFormer former row} adds an offset (8).
  */
 public final class RowEdits {
+    /** Stands for the offset of a tombstone that has expired, and that the task therefore never passes. */
+    public static final long DELETED = Long.MAX_VALUE;
+
     private static final String SUFFIX = "-streamwright-edits";
 
     private RowEdits() {}
@@ -79,6 +83,32 @@ public final class RowEdits {
         FieldBytes.write(out, edit.value());
         FieldBytes.write(out, edit.headers());
         return new LogRecord(-1, edit.timestamp(), edit.key(), out.toByteArray(), LogRecord.NO_HEADERS);
+    }
+
+    /**
+     * Returns the changelog record for a former row: one that the operators behind a table have seen, and that its source topic may lack.
+     *
+     * @param untilOffset that of the source record that replaces it, or {@link #DELETED}
+     */
+    public static LogRecord encodeFormer(LogRecord row, long untilOffset, long nowMs) {
+        byte[] edit = requireNonNull(encode(row).value());
+        return new LogRecord(
+                -1,
+                nowMs,
+                row.key(),
+                ByteBuffer.allocate(edit.length + Long.BYTES)
+                        .put(edit)
+                        .putLong(untilOffset)
+                        .array(),
+                LogRecord.NO_HEADERS);
+    }
+
+    /** Returns the offset of a former row; empty for an edit. */
+    public static OptionalLong formerUntil(byte[] stored) {
+        ByteBuffer in = ByteBuffer.wrap(stored).position(Long.BYTES);
+        FieldBytes.readBytes(in);
+        FieldBytes.readHeaders(in);
+        return in.hasRemaining() ? OptionalLong.of(in.getLong()) : OptionalLong.empty();
     }
 
     public static LogRecord decode(byte[] key, byte[] stored) {

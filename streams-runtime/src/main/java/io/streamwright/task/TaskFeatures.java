@@ -1,11 +1,13 @@
 package io.streamwright.task;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.FormerRows;
 import io.streamwright.task.graph.ForwardedEdits;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.ProcessorGraph;
@@ -99,6 +101,15 @@ final class TaskFeatures implements TaskAccess {
             addSource(
                     context.rollback().register(new ForwardedEdits(edited, definition.subTopology(), context, graph)));
         }
+        Maps.filterKeys(definition.restoredThrough(), edited::contains).forEach((store, keeper) -> {
+            for (InputQueue queue : queues()) {
+                if (context.stores().isRestoredFrom(store, queue.partition())) {
+                    FormerRows rows = context.rollback().register(new FormerRows(store, keeper, queue, context, graph));
+                    addSource(rows);
+                    addSource(rows.removal());
+                }
+            }
+        });
     }
 
     void recordSkips(String store, String keeper, RecordFaults faults) {

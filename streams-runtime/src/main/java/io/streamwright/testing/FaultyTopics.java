@@ -230,6 +230,11 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+        return topics.compactedOffsets(partitions);
+    }
+
+    @Override
     public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
         return topics.tombstoneHorizons(partitions);
     }

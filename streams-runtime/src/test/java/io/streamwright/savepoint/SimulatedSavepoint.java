@@ -3,11 +3,14 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.deploy.RecordedKinds;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.RowKind;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Creates a savepoint on a manual clock. */
@@ -16,6 +19,18 @@ public final class SimulatedSavepoint {
 
     public static Savepoint create(Savepoints command, Path directory, CommandTime time) {
         return command.create(directory, time);
+    }
+
+    /** Returns a savepoint as release c84da666 wrote it: without source rows, and without notes on how stores read their inputs. */
+    public static Savepoint ofEarlierRelease(Savepoint savepoint) {
+        Manifest manifest = savepoint.manifest.withSourceRows(Map.of());
+        for (Map.Entry<String, StoreRecord> store :
+                savepoint.manifest.deployment().entrySet()) {
+            String lines =
+                    new String(store.getValue().toBytes(), StandardCharsets.UTF_8).replaceAll("note.reads=.*\n", "");
+            manifest = manifest.with(store.getKey(), StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8)));
+        }
+        return new Savepoint(savepoint.directory(), manifest);
     }
 
     /** Returns the kinds of the stores that have rows in a savepoint. */

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.Event;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.Partitioning;
@@ -172,6 +174,21 @@ public final class InputCheck {
                         "store " + store + " is restored from topic " + topic
                                 + ", so it would get the skipped records. If it may have those later rows"));
         return application.log().topics().endOffsets(application.partitionsOf(Set.of(topic)));
+    }
+
+    /** Returns warnings about the records that the present stores miss if they start empty at some offsets. */
+    public List<String> checkWhole(Map<TopicPartition, Long> starts) {
+        Map<String, StoreRecord> stores = inventory.deployment().stores();
+        InputReaders readers = InputReaders.in(stores, Map.of())
+                .withUndescribed(
+                        Sets.filter(inventory.stateTopics(), topic -> topic.endsWith("-changelog")),
+                        stores,
+                        inventory.inputs(),
+                        application.id());
+        return RetainedInput.losses(application.log(), starts, readers, RetainedInput.State.EMPTY).stream()
+                .map(loss ->
+                        "WARNING: " + loss.describe() + ". Only a savepoint that has those records keeps their results")
+                .toList();
     }
 
     /** Asks if records from before a growth would reach stores, and returns warnings about those that are repartitioned first. */

@@ -12,6 +12,7 @@ import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.fill.LookupWait;
+import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
@@ -417,6 +418,7 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
                 stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
         Ancestry.addTo(records, topology.tables());
+        InputReaders.of(topology, layout, applicationId).addTo(records);
         return records;
     }
 

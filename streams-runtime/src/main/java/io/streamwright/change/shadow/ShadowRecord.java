@@ -88,7 +88,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         Boolean.parseBoolean(fields.get("skips.input")),
                         Boolean.parseBoolean(fields.get("has.state")),
                         list.apply("exact"),
-                        ends),
+                        ends,
+                        Optional.of("partial").filter(fields::containsKey).map(list)),
                 list.apply("reads"),
                 list.apply("read.before"));
     }
@@ -102,7 +103,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         true,
                         true,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
-                        endOffsets),
+                        endOffsets,
+                        Optional.empty()),
                 Set.of(),
                 Set.of());
     }
@@ -113,19 +115,23 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
 
     public void appendTo(TransactionalWriter writer, ShadowTopics names, long nowMs) {
         String text = String.join(
-                "\n",
-                "of=" + original,
-                "rewind=" + beginning.rewind,
-                "skips.input=" + beginning.skipsInput,
-                "has.state=" + beginning.hasState,
-                "exact=" + String.join(",", beginning.exactOutputs),
-                "ends="
-                        + beginning.endOffsets.entrySet().stream()
-                                .map(end -> end.getKey().topic() + ":"
-                                        + end.getKey().partition() + ":" + end.getValue())
-                                .collect(Collectors.joining(",")),
-                "reads=" + String.join(",", inputs),
-                "read.before=" + String.join(",", formerInputs));
+                        "\n",
+                        "of=" + original,
+                        "rewind=" + beginning.rewind,
+                        "skips.input=" + beginning.skipsInput,
+                        "has.state=" + beginning.hasState,
+                        "exact=" + String.join(",", beginning.exactOutputs),
+                        "ends="
+                                + beginning.endOffsets.entrySet().stream()
+                                        .map(end -> end.getKey().topic() + ":"
+                                                + end.getKey().partition() + ":" + end.getValue())
+                                        .collect(Collectors.joining(",")),
+                        "reads=" + String.join(",", inputs),
+                        "read.before=" + String.join(",", formerInputs))
+                + beginning
+                        .partialInputs
+                        .map(topics -> "\npartial=" + String.join(",", topics))
+                        .orElse("");
         writer.append(
                 new TopicPartition(names.mark(), 0),
                 nowMs,
@@ -142,13 +148,15 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param hasState whether it began with a savepoint
      * @param exactOutputs those whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
+     * @param partialInputs those that may have lacked records for its stores at that time; empty in the records of earlier releases
      */
     public record Beginning(
             String rewind,
             boolean skipsInput,
             boolean hasState,
             Set<String> exactOutputs,
-            Map<TopicPartition, Long> endOffsets) {
+            Map<TopicPartition, Long> endOffsets,
+            Optional<Set<String>> partialInputs) {
         public Beginning {
             exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);

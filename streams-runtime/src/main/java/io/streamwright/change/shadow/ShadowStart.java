@@ -10,6 +10,9 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.change.input.InputLoss;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.GrownInput;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -211,7 +215,26 @@ public final class ShadowStart {
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
-                ends);
+                ends,
+                Optional.of(partialInputs(
+                        layout,
+                        Maps.toMap(
+                                starts.keySet(),
+                                input -> offsets.getOrDefault(input, new OffsetAndMetadata(0))
+                                        .offset()))));
+    }
+
+    /** By the time of a switch, the inputs no longer show what the shadow has found in them. A restore has checked its rows. */
+    private Set<String> partialInputs(TaskLayout layout, Map<TopicPartition, Long> offsets) {
+        Set<String> partial = new TreeSet<>();
+        for (InputLoss loss : RetainedInput.losses(
+                log, offsets, InputReaders.of(topology, layout, names.id()), RetainedInput.State.EMPTY)) {
+            LOG.warn("shadow {}: {}. Start it from a new savepoint of {}", names.id(), loss.describe(), original);
+            if (loss.isLikely()) {
+                partial.add(loss.topic());
+            }
+        }
+        return partial;
     }
 
     /** A restore keeps the metadata that tasks have committed, and a reset does not. */

@@ -127,6 +127,11 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     }
 
     @Override
+    public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+        return bounds(partitions, visible -> visible.usage().checkpoint().cleanOffset());
+    }
+
+    @Override
     public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
         return bounds(
                 partitions, visible -> visible.usage().checkpoint().tombstones().horizon());

@@ -91,10 +91,22 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
     private boolean hasNextIn(String store) {
         if (batch.isEmpty()) {
             try (KeyValueIterator<Bytes, byte[]> rest = editsOf(store).range(lastKey, null)) {
-                Iterators.addAll(batch, Iterators.limit(rest, BATCH_EDITS));
+                Iterators.addAll(
+                        batch,
+                        Iterators.limit(
+                                Iterators.filter(
+                                        rest,
+                                        entry -> !isFormerRow(entry)
+                                                || !task.stores().isRestoredFromInput(store)),
+                                BATCH_EDITS));
             }
         }
         return !batch.isEmpty();
+    }
+
+    /** Those are left to {@link FormerRows}, unless a rescale has since put them into a changelog. */
+    private static boolean isFormerRow(KeyValue<Bytes, byte[]> entry) {
+        return RowEdits.formerUntil(entry.value).isPresent();
     }
 
     @SuppressWarnings("unchecked") // as RowEdits defines it
@@ -112,6 +124,9 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
         lastKey = next.key;
         task.cursor().enterWithoutRecord(Math.max(0, edit.timestamp()));
         editsOf(store).delete(next.key); // outside of the unit, so that a skipped edit is gone too
+        if (isFormerRow(next)) {
+            return Unit.STEP;
+        }
         calls.runUnit(
                 requireNonNull(nodes.get(store)),
                 List.of(RowEdits.storeOf(store), next.key),

@@ -1,12 +1,15 @@
 package io.streamwright.task.graph;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -18,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Confined to the task's thread.
  */
-final class SkippedOffsets {
+public final class SkippedOffsets {
     /** Each takes about 21 characters of the metadata. */
     private static final int MAX_RUNS = 16;
 
@@ -54,6 +57,12 @@ final class SkippedOffsets {
             }
         }
         return skipped;
+    }
+
+    /** Returns a test for the offsets that a store had skipped at a commit. */
+    public static LongPredicate skippedAt(OffsetAndMetadata committed, String store, TopicPartition partition) {
+        return read(CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset())
+                ::wasSkipped;
     }
 
     void write(SavedTimes saved, String store, TopicPartition partition, long offset) {

@@ -63,6 +63,15 @@ record SharedTopics(Supplier<Connection> connector) implements LogTopics {
     }
 
     @Override
+    public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+        try {
+            return OwnerLink.call(connector, Request.COMPACTED_OFFSETS, List.copyOf(partitions));
+        } catch (UnsupportedVersionException earlierRelease) {
+            return Map.of();
+        }
+    }
+
+    @Override
     public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
         return OwnerLink.call(connector, Request.TOMBSTONE_HORIZONS, List.copyOf(partitions));
     }

@@ -86,6 +86,8 @@ public final class Request<A, R> {
             query(13, STRING, CONFIG, LogTopics::unconfirmedConfig);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> TOMBSTONE_HORIZONS =
             query(14, PARTITION.list(), OFFSETS, LogTopics::tombstoneHorizons);
+    public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> COMPACTED_OFFSETS =
+            query(15, PARTITION.list(), OFFSETS, LogTopics::compactedOffsets);
     public static final Request<TopicSpec, None> CREATE = change(20, TOPIC, LogTopics::create);
     public static final Request<String, None> DELETE = change(21, STRING, LogTopics::delete);
     public static final Request<Map<TopicPartition, Long>, None> DELETE_RECORDS =

@@ -1,0 +1,25 @@
+package io.streamwright.change.input;
+
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Set;
+
+/**
+ * Records that stores need, and that an input lacks or may lack.
+ *
+ * @param cause continues a sentence that begins with the input's name
+ * @param isLikely false for a mere doubt, which must not stop a command
+ */
+public record InputLoss(String topic, Set<String> stores, String cause, boolean isLikely) {
+    public InputLoss {
+        stores = ImmutableSortedSet.copyOf(stores);
+    }
+
+    public String describe() {
+        return "input " + topic + " " + cause + ", so the stores " + stores + " may become wrong";
+    }
+
+    /** Returns a copy that is a mere doubt unless a condition holds. */
+    public InputLoss likelyIf(boolean condition) {
+        return new InputLoss(topic, stores, cause, isLikely && condition);
+    }
+}

@@ -1,0 +1,362 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.ImmutableTable;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.change.input.InputLoss;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.InputUse;
+import io.streamwright.change.input.RetainedInput;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.savepoint.SimulatedSavepoint;
+import io.streamwright.shadow.ShadowSwitch;
+import io.streamwright.state.Stores;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands on an input from which records have gone. Each write takes two offsets, of which the second is its marker. */
+final class CompactedInputTest {
+    private static final RestoreOptions OVERWRITING = RestoreOptions.defaults().overwriting();
+    private static final String[] SHADOW = {"application.id", "next", "shadow.of", "app"};
+
+    /** The offsets of the input that readers no longer get. */
+    private final Set<Long> removed = ConcurrentHashMap.newKeySet();
+
+    private final LogProvider likeKafka =
+            Proxies.<LogProvider, LogClient>mapping(LogProvider.class, Logs.installed(), "open", this::cleaned);
+
+    @TempDir(factory = InMemoryTempDir.class)
+    private Path directory;
+
+    private AppHarness harness;
+    private LogProvider ofCommands = likeKafka;
+    private Topology topology;
+    private int savepoints;
+
+    @BeforeEach
+    void writeInput() {
+        harness = new AppHarness(directory.resolve("state"), likeKafka);
+        harness.log()
+                .topics()
+                .create(new TopicSpec("in", 1, Map.of("cleanup.policy", "compact", "delete.retention.ms", "0")));
+        harness.createTopic("out", 1);
+        harness.createTopic("rows", 1);
+        harness.write("in", "ann", "100");
+        harness.write("in", "bob", "20");
+    }
+
+    @AfterEach
+    void close() {
+        harness.close();
+    }
+
+    @Test
+    void tombstoneOfSavedRowHasExpired_restoreAsks() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("none"));
+        harness.write("in", "bob", null);
+        removed.addAll(Set.of(2L, 4L));
+
+        assertAsks(backup);
+        assertAsks(SimulatedSavepoint.ofEarlierRelease(backup));
+        ofCommands = RestrictedLog.withUsualAcls("app").around(likeKafka);
+        assertAsks(backup);
+        assertThat(tool().restore(backup, OVERWRITING.accepting("partial-input:in")))
+                .anyMatch(line -> line.startsWith("WARNING: input in"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void tableWasCompacted_restoresWithoutAQuestion(String optimization) throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable(optimization));
+        harness.write("in", "bob", "50");
+        harness.write("in", "bob", "21");
+        run();
+        removed.addAll(Set.of(2L, 4L));
+
+        assertThat(tool().restore(backup, OVERWRITING)).noneMatch(line -> line.startsWith("WARNING: input"));
+        harness.write("in", "cid", "3");
+
+        assertThat(run()).isEqualTo("124");
+        assertThat(harness.read("rows")).noneMatch(row -> row.contains("null"));
+        assertThat(save().describe()).noneMatch(line -> line.startsWith("edits"));
+    }
+
+    @Test
+    void sourceIsChangelogAndTombstoneHasExpired_rowIsSubtracted() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        harness.write("in", "bob", null);
+        removed.addAll(Set.of(2L, 4L));
+
+        assertAsks(SimulatedSavepoint.ofEarlierRelease(backup));
+        tool().restore(backup, OVERWRITING);
+        tool().restore(save(), OVERWRITING);
+        harness.write("in", "cid", "3");
+
+        assertThat(run()).isEqualTo("103");
+    }
+
+    @Test
+    @Tag("slow")
+    void cleanerRunsAfterTheRestoreAndStoreIsLoadedTwice_oldValueIsSubtracted() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        harness.write("in", "cid", "3");
+        run();
+        harness.write("in", "bob", "21");
+        Savepoints.of(harness.settings(SHADOW), likeKafka).restore(backup, OVERWRITING);
+        removed.add(2L);
+        try (StreamsApp shadow = harness.app(topology, harness.settings(SHADOW))) { // it stops where its original has
+            shadow.start();
+            await().until(() -> total("next-streamwright-shadow-out-copy"), "123"::equals);
+        }
+
+        run();
+        harness.runToEnd(topology, SHADOW);
+
+        assertThat(total("next-streamwright-shadow-out-copy")).isEqualTo("124");
+    }
+
+    @Test
+    void topicForFormerRowsIsDenied_asksOnlyOnceARowIsGone() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        harness.write("in", "bob", "21");
+        ofCommands =
+                new RestrictedLog().without(topic -> topic.contains("-edits-")).around(likeKafka);
+
+        tool().restore(backup, OVERWRITING);
+        removed.add(2L);
+
+        assertAsks(backup);
+    }
+
+    @Test
+    void streamWasCompacted_restoreAsksAndResetWarns() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfStream());
+        harness.write("in", "bob", "3");
+        harness.write("in", "bob", "4");
+        run();
+        assertThat(tool().restore(backup, OVERWRITING.dryRun())).noneMatch(line -> line.startsWith("WARNING: input"));
+
+        removed.addAll(Set.of(2L, 4L));
+
+        assertAsks(backup);
+        ofCommands = RestrictedLog.withUsualAcls("app").around(likeKafka);
+        assertThat(tool().restore(backup, OVERWRITING)).anyMatch(line -> line.startsWith("WARNING: input in"));
+        harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("in", 0), 1L));
+        assertThat(resetNotes()).anyMatch(line -> line.contains("input in has lost records to retention"));
+    }
+
+    @Test
+    void offsetsHadExpiredAtTheSavepoint_restoreNeedsAStart() throws InterruptedException {
+        runAndSave(sumOfStream());
+        ofCommands = Proxies.<LogProvider, LogClient>mapping(
+                LogProvider.class,
+                likeKafka,
+                "open",
+                log -> withEmpty(log, "lastCommittedOffsets", "committedOffsets"));
+        Savepoint backup = save();
+        ofCommands = likeKafka;
+
+        assertThatThrownBy(() -> tool().restore(backup, OVERWRITING)).hasMessageContaining("had expired");
+        tool().restore(backup, OVERWRITING.startingAt(StartingPoint.latest()));
+        harness.write("in", "bob", "3");
+
+        assertThat(run()).isEqualTo("23");
+    }
+
+    @Test
+    void streamWasCompactedBeforeTheShadowStarted_switchAsks() throws InterruptedException {
+        harness.write("in", "ann", "3");
+        runAndSave(sumOfStream());
+        removed.add(0L);
+
+        try (StreamsApp original = harness.app(topology, harness.settings());
+                StreamsApp shadow = harness.app(topology, harness.settings(SHADOW))) {
+            original.start();
+            shadow.start();
+            assertThat(shadow.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            assertThatThrownBy(() -> ShadowSwitch.of(harness.settings(SHADOW)).run(AppHarness.LONG))
+                    .hasMessageContaining("--accept partial-state");
+        }
+    }
+
+    @Test
+    void settingsAreHidden_markersAreOnlyADoubt() {
+        LogClient log = RestrictedLog.withUsualAcls("app").around(harness.log());
+        var readers = new InputReaders(ImmutableTable.of("in", "sum", InputUse.RECORDS));
+        Map<TopicPartition, Long> start = Map.of(new TopicPartition("in", 0), 0L);
+
+        assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
+                .map(InputLoss::isLikely)
+                .containsExactly(false);
+        removed.add(0L);
+        assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
+                .map(InputLoss::isLikely)
+                .containsExactly(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all", "stream"})
+    @Tag("slow")
+    void embeddedCleanerRemovesATombstone_rightTotalOrAQuestion(String reader) throws InterruptedException {
+        ofCommands = Logs.installed();
+        Savepoint backup = runAndSave(reader.equals("stream") ? sumOfStream() : sumOfTable(reader));
+        harness.write("in", "cid", "3");
+        harness.write("in", "bob", null);
+        run();
+        tool().restore(backup, OVERWRITING.dryRun());
+
+        harness.log().topics().alterConfig("in", Map.of("max.compaction.lag.ms", "1"), Set.of());
+        await().atMost(AppHarness.LONG).until(() -> harness.read("in").size() == 2);
+
+        assertThat(resetNotes().stream().anyMatch(line -> line.startsWith("WARNING: input in")))
+                .isEqualTo(reader.equals("stream"));
+        if (reader.equals("all")) {
+            tool().restore(backup, OVERWRITING);
+            harness.write("in", "eve", "1000");
+            assertThat(run()).isEqualTo("1103");
+        } else {
+            assertAsks(backup);
+        }
+    }
+
+    private Topology sumOfTable(String optimization) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> table = builder.table("in", Materialized.as(Stores.inMemoryKeyValueStore("table")));
+        table.toStream().to("rows");
+        table.groupBy((key, value) -> KeyValue.pair("all", value))
+                .reduce(
+                        CompactedInputTest::add,
+                        (sum, old) -> add(sum, "-" + old),
+                        Materialized.as(Stores.inMemoryKeyValueStore("sum")))
+                .toStream()
+                .to("out");
+        return builder.build(harness.settings("topology.optimization", optimization));
+    }
+
+    private static Topology sumOfStream() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .reduce(CompactedInputTest::add, Materialized.as(Stores.inMemoryKeyValueStore("sum")))
+                .toStream()
+                .to("out");
+        return builder.build();
+    }
+
+    private static String add(String one, String other) {
+        return Long.toString(Long.parseLong(one) + Long.parseLong(other));
+    }
+
+    private Savepoint runAndSave(Topology chosen) throws InterruptedException {
+        topology = chosen;
+        run();
+        return save();
+    }
+
+    private Savepoint save() {
+        return Savepoint.open(
+                tool().create(directory.resolve("backup-" + savepoints++)).directory());
+    }
+
+    private String run() throws InterruptedException {
+        harness.runToEnd(topology);
+        return total("out");
+    }
+
+    private String total(String output) {
+        return Iterables.getLast(
+                Lists.transform(harness.read(output, new StringDeserializer()), ConsumerRecord::value), "none");
+    }
+
+    private void assertAsks(Savepoint backup) {
+        assertThatThrownBy(() -> tool().restore(backup, OVERWRITING))
+                .hasMessageContainingAll("sum", "--accept partial-input:in");
+    }
+
+    private List<String> resetNotes() {
+        return ApplicationReset.of(harness.settings())
+                .readingAllInputs(StartingPoint.earliest())
+                .plan()
+                .notes();
+    }
+
+    private Savepoints tool() {
+        return Savepoints.of(harness.settings(), ofCommands);
+    }
+
+    /** Leaves out the removed records and, like Kafka, does not tell how far the cleaner has come. */
+    private LogClient cleaned(LogClient log) {
+        return Proxies.around(
+                LogClient.class,
+                withEmpty(log, "tombstoneHorizons", "compactedOffsets"),
+                (method, arguments, call) -> switch (method) {
+                    case "forBookkeeping" -> cleaned((LogClient) call.get());
+                    case "openReader" ->
+                        Proxies.<LogReader, List<FetchedRecords>>mapping(
+                                LogReader.class,
+                                (LogReader) call.get(),
+                                "poll",
+                                batches -> batches.stream()
+                                        .map(this::withoutRemoved)
+                                        .toList());
+                    default -> call.get();
+                });
+    }
+
+    private FetchedRecords withoutRemoved(FetchedRecords batch) {
+        return batch.partition().topic().equals("in")
+                ? new FetchedRecords(
+                        batch.partition(),
+                        batch.records().stream()
+                                .filter(record -> !removed.contains(record.offset()))
+                                .toList(),
+                        batch.nextOffset())
+                : batch;
+    }
+
+    private static LogClient withEmpty(LogClient log, String... queries) {
+        return Proxies.<LogClient, LogTopics>mapping(
+                LogClient.class,
+                log,
+                "topics",
+                topics -> Proxies.around(
+                        LogTopics.class,
+                        topics,
+                        (method, arguments, call) -> List.of(queries).contains(method) ? Map.of() : call.get()));
+    }
+}
