@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import com.google.common.graph.Traverser;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Where the records of a topology's nodes go, also through repartition topics. Nodes are given by name. Immutable. */
 public final class Flow {
@@ -28,6 +29,11 @@ public final class Flow {
     /** Returns a node, and all that its records reach. */
     public Set<String> from(String node) {
         return reached(Set.of(node), children::get);
+    }
+
+    /** Returns a node, and those that its records reach through certain others alone. */
+    public Set<String> from(String node, Predicate<String> through) {
+        return reached(Set.of(node), next -> next.equals(node) || through.test(next) ? children.get(next) : Set.of());
     }
 
     /** Returns some nodes, and all whose records reach them. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id tells it from the other results that the operator holds, also after a rewind
  * @param origin the last input record that contributed to it, if the operator knows that
+ * @param replaced present if it is the latest update of a table's row
  */
 public record HeldResult(
         byte[] id,
@@ -19,7 +20,22 @@ public record HeldResult(
         byte @Nullable [] value,
         long timestamp,
         Header[] headers,
-        Optional<RecordMetadata> origin) {
+        Optional<RecordMetadata> origin,
+        Optional<OldValue> replaced) {
+    /** The value that the operators behind a table have last seen; null if the row is new. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record OldValue(byte @Nullable [] bytes) {}
+
+    public HeldResult(
+            byte[] id,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            long timestamp,
+            Header[] headers,
+            Optional<RecordMetadata> origin) {
+        this(id, key, value, timestamp, headers, origin, Optional.empty());
+    }
+
     public HeldResult(byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp) {
         this(id, key, value, timestamp, new Header[0], Optional.empty());
     }

@@ -167,6 +167,9 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     /** Returns whether the task's input record is a replayed dead letter, which later records have overtaken. */
     boolean isReplay();
 
+    /** Returns false if the application's handlers skip nothing, so that every record that is sent will be processed. */
+    boolean maySkipRecords();
+
     /**
      * Declares, in {@code init}, how a record continues that had waited in a store, has failed on leaving it, and is replayed.
      *

@@ -40,11 +40,11 @@ public final class DeadLetter {
         VOID("a restore or reset has gone back to before the failure"),
         /** The record did not fit into the dead letter, and its own topic no longer has it. */
         UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it"),
-        /** The record is a row of a table, and its key has a later record. Only operators that read it as a stream get it. */
+        /** The record is a row of a table, and its key has a later record or edit. Only operators that read it as a stream get it, and none if its key was erased. */
         SUPERSEDED("its table has a newer row or a deletion"),
-        /** The record is a row of a table, and its topic does not show whether there is a newer one. */
+        /** The record is a row of a table, and its topic does not show whether there is a newer one. Or an edit may have outdated the record. */
         UNORDERED(
-                "its table may have a newer row: that has other keys or inputs, or the topic no longer has the record."
+                "its table may have a newer row: that has other keys or inputs, or the topic no longer has the record, or a savepoint was edited since."
                         + " If only the later records of the same key in that topic matter, replay it with --accept "
                         + DeadLetterQueue.UNORDERED_ROWS);
 
@@ -125,7 +125,14 @@ public final class DeadLetter {
 
     /** Returns whether work for the record may have been committed, which a replay would repeat. */
     public boolean mayHaveEffects() {
-        return !headers.text(DeadLetterHeaders.EFFECTS).equals("none");
+        // A table's update is repeated only for the aggregations that lack it.
+        boolean isUpdate = held().isPresent()
+                && !headers.text(DeadLetterHeaders.AGGREGATIONS).isEmpty();
+        return !isUpdate && !headers.text(DeadLetterHeaders.EFFECTS).equals("none");
+    }
+
+    long lastEdit() {
+        return Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.EDIT)), 0L);
     }
 
     DeadLetterHeaders headers() {

@@ -246,6 +246,7 @@ public final class DeadLetterQueue {
             StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
         var check = new Preflight(application, accepted, IllegalArgumentException::new);
         Set<TopicPartition> read = application.offsets().keySet();
+        Set<String> ofStores = new TreeSet<>();
         Set<TopicPartition> foreign = new HashSet<>();
         Multiset<TopicPartition> sources = HashMultiset.create();
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
@@ -260,6 +261,7 @@ public final class DeadLetterQueue {
             if (!deadLetter.application().equals(application.id()) && (input.isPresent() || read.isEmpty())) {
                 deadLetter.source().filter(source -> !read.contains(source)).ifPresent(foreign::add);
             }
+            ofStores.addAll(scan.changes().warningsAbout(deadLetter));
             if (input.isEmpty()) {
                 leftOut.add(deadLetter.status());
                 return;
@@ -304,6 +306,7 @@ public final class DeadLetterQueue {
                     + " errors.skip.scope=record prevents that, except for a late record, and for an asynchronous call"
                     + " and the steps before it");
         }
+        ofStores.forEach(warnings);
         return sources;
     }
 

@@ -70,6 +70,7 @@ final class DeadLetterScan {
     private final boolean acceptsUnordered;
     private final ReplayPlacement placement;
     private final long replaysEndOffset;
+    private final LaterChanges changes;
 
     /** The ends of the topics of sinks before they were searched for newer rows. */
     private final Map<TopicPartition, Long> searchedBelow = new HashMap<>();
@@ -116,6 +117,7 @@ final class DeadLetterScan {
         this.ledger = new ReplayLedger(application.log(), application.id());
         this.history = History.of(application.log(), application.id());
         this.acceptsUnordered = acceptsUnordered;
+        this.changes = new LaterChanges(application.id(), history);
         LogTopics topics = application.log().topics();
         Set<String> grown = history.grownInputs().stream()
                 .filter(input -> input.isHashed() && application.hasGrown(input))
@@ -171,6 +173,10 @@ final class DeadLetterScan {
             }
             ReplayState state = states.get(deadLetter.replayId());
             String row = deadLetter.headers().text(DeadLetterHeaders.ROW);
+            if (state == null || state == ReplayState.WITHDRAWN || state == ReplayState.UNORDERED) {
+                changes.objectionTo(deadLetter, () -> deadLetter.input().or(() -> fetch(deadLetter)))
+                        .ifPresent(objection -> decide(identitiesOf(deadLetter), objection));
+            }
             if (state != null && state != ReplayState.WITHDRAWN) {
                 decide(identitiesOf(deadLetter), state);
             } else if (row.equals(DeadLetterHeaders.UNORDERED)) {
@@ -217,6 +223,10 @@ final class DeadLetterScan {
         return scannedTopic;
     }
 
+    LaterChanges changes() {
+        return changes;
+    }
+
     History history() {
         return history;
     }
@@ -235,7 +245,8 @@ final class DeadLetterScan {
                 input,
                 deadLetter.held().map(HeldRecord::store).orElse(""),
                 deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS),
-                acceptsUnordered));
+                acceptsUnordered,
+                deadLetter.lastEdit()));
         boolean isRowOfSink = TaskSink.isSinkTopic(source)
                 && !deadLetter.headers().text(DeadLetterHeaders.ROW).isEmpty();
         return isRowOfSink

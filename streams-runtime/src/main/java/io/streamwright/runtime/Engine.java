@@ -41,7 +41,6 @@ import io.streamwright.task.output.Redirection;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.ShadowTopics;
-import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
@@ -133,7 +132,11 @@ final class Engine {
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
         this.replays = new ReplayFeed(
-                services.topology(), config, log.forBookkeeping(), background == null ? Runnable::run : background);
+                services.topology(),
+                definitions.fills(),
+                config,
+                log.forBookkeeping(),
+                background == null ? Runnable::run : background);
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -144,7 +147,6 @@ final class Engine {
                 background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
                 orders,
                 this::connectSources,
-                (source, headers) -> replays.paths().describe(source, SinkTopic.sinkIn(headers)),
                 replays::lookUp);
         this.purge = new RecordPurge(
                 log.topics(),

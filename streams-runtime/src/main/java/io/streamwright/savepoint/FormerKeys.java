@@ -34,6 +34,11 @@ final class FormerKeys {
                 image.name(), new Rewritten(image.placingTopics(), new KeySample(image).mayHaveSchemaIds(), keys));
     }
 
+    /** Returns whether the keys of a store or topic were rewritten. */
+    boolean has(String name) {
+        return byStore.containsKey(name);
+    }
+
     /** A key counts as the same if it comes from the same topic, or has a schema in both places. */
     void requireNoneLeft(Path directory, Manifest manifest) {
         List<String> left = new ArrayList<>();

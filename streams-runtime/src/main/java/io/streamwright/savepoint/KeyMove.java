@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.streamwright.bytes.FieldBytes;
+import io.streamwright.change.replay.Replay;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
@@ -20,6 +21,7 @@ import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -58,6 +60,7 @@ final class KeyMove<K, R> {
     private final Map<Long, Long> origins = new HashMap<>();
 
     private long count;
+    private boolean hasOtherKeys;
 
     private record Moved(Bytes key, Headers headers, int partition) {}
 
@@ -143,6 +146,23 @@ final class KeyMove<K, R> {
             case TABLE, VERSIONS, RECORDS, COMBINED, SINKS, CHANGES -> forEach((row, former) -> send(row, former, out));
         }
         return count;
+    }
+
+    /** Moves a queued record of the topic; empty if it is a foreign-key join's, which has two keys. */
+    Optional<Replay> moved(Replay queued) {
+        List<Replay> moved = new ArrayList<>();
+        if (!isOfForeignKeys(image.kind())) {
+            send(
+                    queued.record(),
+                    queued.target(),
+                    (record, next) -> moved.add(queued.with(record).movedTo(next)));
+        }
+        return moved.stream().findFirst();
+    }
+
+    /** Returns whether keys were seen, and only their serialized form has changed. */
+    boolean keepsKeys() {
+        return count > 0 && !hasOtherKeys;
     }
 
     private void forEach(ObjIntConsumer<LogRecord> visitor) {
@@ -245,10 +265,10 @@ final class KeyMove<K, R> {
 
     private Moved move(LogRecord row, byte[] key, byte[] window, int former) {
         Header[] stored = image.format().keyHeadersOf(row);
-        R changed = requireNonNull(
-                change.apply(image.reading(
-                        row, () -> requireNonNull(image.keys(oldKeys, row).read(key, stored)))),
-                "a key cannot become null");
+        K before =
+                image.reading(row, () -> requireNonNull(image.keys(oldKeys, row).read(key, stored)));
+        R changed = requireNonNull(change.apply(before), "a key cannot become null");
+        hasOtherKeys |= !changed.equals(before);
         int next = partitionOf(changed, row, key, rows.windowBytes() == 0 ? window : Bytes.EMPTY, former);
         Headers headers = new RecordHeaders(stored);
         byte[] bytes = serialize(image.keys(newKeys, row), changed, headers);

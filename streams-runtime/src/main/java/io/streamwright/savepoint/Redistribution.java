@@ -6,11 +6,10 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.deploy.ReplayPlacement;
-import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogRecord;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
@@ -154,22 +153,14 @@ final class Redistribution {
     }
 
     private SavedTopic moveReplays(SavedTopic saved, ReplayPlacement placement) {
-        var replays = new ReplayTopic(manifest.applicationId());
-
-        Set<String> internal = Set.copyOf(Lists.transform(manifest.topics(Role.REPARTITION), SavedTopic::name));
-        RecordFile.Writer file = draft.newFile();
-        saved.files()
-                .get(0)
-                .forEach(
-                        directory,
-                        entry -> file.add(replays.queuedIn(entry)
-                                .map(replay -> replays.encode(
-                                        placement.place(replay),
-                                        internal.contains(replay.source().topic())))
-                                .map(value -> new LogRecord(
-                                        entry.offset(), entry.timestamp(), entry.key(), value, entry.headers()))
-                                .orElse(entry)));
-        return saved.withPartitions(List.of(SavedTopic.Partition.of(file.finish())));
+        RecordFile file = QueuedReplays.copy(
+                manifest,
+                saved.files().get(0),
+                directory,
+                draft,
+                replay -> Optional.of(placement.place(replay)),
+                ReplayState.WITHDRAWN);
+        return saved.withPartitions(List.of(SavedTopic.Partition.of(file)));
     }
 
     /** Returns the placement to use, unless the keys of a store may be other bytes than those that are partitioned. */

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
-import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.control.EditMarks;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.HeldValue;
@@ -22,6 +24,8 @@ import io.streamwright.topology.RowKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,12 +73,16 @@ public final class SavepointEdit implements AutoCloseable {
     private final FormerKeys formerKeys = new FormerKeys();
     private final Set<String> changedStores = new TreeSet<>();
     private final Set<String> unforwarded = new TreeSet<>();
+    private final Set<String> rekeyed = new TreeSet<>();
+    private final Set<String> dequeued = new TreeSet<>();
+    private final EditMarks.Draft marks;
     private Manifest manifest;
     private boolean forwards;
     private boolean isUsable = true;
 
     SavepointEdit(Path source, Manifest manifest, Path target) {
         this.manifest = manifest;
+        this.marks = EditMarks.in(manifest.deployment()).next(manifest.createdMs());
         this.draft = new DraftDirectory(target);
         try {
             draft.copyAll(source, manifest.files());
@@ -184,6 +192,7 @@ public final class SavepointEdit implements AutoCloseable {
                         keyBytes,
                         values.write(requireNonNull(value, "value cannot be null"), headers),
                         headers.toArray());
+                marks.replaced(image.name(), keyBytes, !image.hasPlainKey(row));
                 if (forwardsAll || edited.get(partition).contains(Bytes.wrap(keyBytes))) {
                     edits.get(partition).add(RowEdits.encode(row));
                 } else {
@@ -240,8 +249,9 @@ public final class SavepointEdit implements AutoCloseable {
             image.requireKnownValues();
             image.requireOneType(store.valueSerde());
             var waiting = new SavedEdits(image);
-            if (newValueSerde.serializer().getClass()
-                    != store.valueSerde().serializer().getClass()) {
+            boolean converts = newValueSerde.serializer().getClass()
+                    != store.valueSerde().serializer().getClass();
+            if (converts) {
                 if (forwards && waiting.canForward()) {
                     throw new SavepointException(
                             "the application must read both values of an update, so a forwarded edit cannot change the serde of store "
@@ -268,8 +278,79 @@ public final class SavepointEdit implements AutoCloseable {
             if (!forwards) {
                 waiting.requireUnchangedBy(ofRow);
             }
-            return noteChanges(image, rewrite(image, ofRow));
+            long count = rewrite(image, converts ? ofRow : marking(image, ofRow)) + rewriteQueued(image, ofRow);
+            if (!forwards || !waiting.canForward()) {
+                noteConversion(image);
+            }
+            return noteChanges(image, count);
         });
+    }
+
+    /** Returns a change that also marks the rows which it changes. */
+    private BiFunction<Integer, LogRecord, Optional<LogRecord>> marking(
+            StoreImage image, BiFunction<Integer, LogRecord, Optional<LogRecord>> change) {
+        return (partition, row) -> {
+            Optional<LogRecord> changed = change.apply(partition, row);
+            byte[] key = image.format().keyOf(row);
+            if (key != null && differs(row, changed)) {
+                marks.transformed(placeOf(image), key);
+            }
+            return changed;
+        };
+    }
+
+    private static boolean differs(LogRecord row, Optional<LogRecord> changed) {
+        return changed.isEmpty() || !Arrays.equals(changed.get().value(), row.value());
+    }
+
+    /** Treats the queued replays of a repartition topic as its unread records, and returns how many have changed. */
+    private long rewriteQueued(StoreImage image, BiFunction<Integer, LogRecord, Optional<LogRecord>> change) {
+        var count = new AtomicLong();
+        manifest = QueuedReplays.rewrite(
+                manifest,
+                draft,
+                replay -> {
+                    Optional<LogRecord> changed = isOfTopic(replay, image)
+                            ? change.apply(replay.target(), replay.record())
+                            : Optional.of(replay.record());
+                    count.addAndGet(differs(replay.record(), changed) ? 1 : 0);
+                    return changed.map(replay::with);
+                },
+                ReplayState.SUPERSEDED);
+        return count.get();
+    }
+
+    private static boolean isOfTopic(Replay replay, StoreImage image) {
+        return replay.holder().isEmpty()
+                && replay.source().topic().equals(image.topic().name())
+                && image.isSelected(replay.record());
+    }
+
+    /** Dead letters keep the former form, as do the queued records that had left a store. */
+    private void noteConversion(StoreImage image) {
+        marks.changed(placeOf(image), EditMarks.Change.CONVERTED);
+        keepQueued(
+                image,
+                replay -> Optional.of(replay).filter(any -> !replay.holder().equals(image.name())));
+    }
+
+    /** Replaces the queued records. Those without a replacement wait for the user's consent. */
+    private void keepQueued(StoreImage cause, Function<Replay, Optional<Replay>> change) {
+        manifest = QueuedReplays.rewrite(
+                manifest,
+                draft,
+                replay -> {
+                    Optional<Replay> changed = change.apply(replay);
+                    if (changed.isEmpty()) {
+                        dequeued.add(cause.name());
+                    }
+                    return changed;
+                },
+                ReplayState.UNORDERED);
+    }
+
+    private String placeOf(StoreImage image) {
+        return image.kind().isTopic() ? EditMarks.placeOf(manifest.applicationId(), image.name()) : image.name();
     }
 
     private static <R> byte @Nullable [] serialize(
@@ -286,7 +367,12 @@ public final class SavepointEdit implements AutoCloseable {
     public <K> long delete(SavedStore<K, ?> store, K key) {
         return step(() -> {
             StoreImage image = image(store.name());
-            return noteChanges(image, delete(image, KeyMatch.of(key, store.keySerde())));
+            var match = new MarkedKeys(KeyMatch.of(key, store.keySerde()), marks, placeOf(image));
+            long count = delete(image, match)
+                    + rewriteQueued(
+                            image, (partition, row) -> Optional.of(row).filter(any -> !match.matches(image, row)));
+            match.markIfUnseen(key, store.keySerde().serializer(), image.topic().name());
+            return noteChanges(image, count);
         });
     }
 
@@ -301,7 +387,17 @@ public final class SavepointEdit implements AutoCloseable {
      * @return the number of records, for each store or topic that had any
      */
     public <K> Map<String, Long> erase(K key, Serializer<K> serializer) {
-        return step(() -> erase(KeyMatch.serializing(key, serializer)));
+        return step(() -> {
+            var match = new MarkedKeys(KeyMatch.serializing(key, serializer), marks, EditMarks.EVERYWHERE);
+            Map<String, Long> counts = erase(match);
+            // A serializer may register its schema, so it gets a topic that has one, if there is any.
+            manifest.changelogs().keySet().stream()
+                    .map(this::image)
+                    .max(Comparator.comparing(image -> new KeySample(image).mayHaveSchemaIds()))
+                    .ifPresent(image ->
+                            match.markIfUnseen(key, serializer, image.topic().name()));
+            return counts;
+        });
     }
 
     /**
@@ -311,10 +407,16 @@ public final class SavepointEdit implements AutoCloseable {
      * @throws SavepointException if the deserializer fails in a way that may be an outage
      */
     public Map<String, Long> eraseIf(Deserializer<?> keys, Predicate<Object> isErased) {
-        return step(() -> erase(new ReadableKeys<>(
-                keys,
-                isErased,
-                StoreImage.topicsIn(manifest).keySet().stream().map(this::image).toList())));
+        marks.changed(EditMarks.EVERYWHERE, EditMarks.Change.TESTED);
+        return step(() -> erase(new MarkedKeys(
+                new ReadableKeys<>(
+                        keys,
+                        isErased,
+                        StoreImage.topicsIn(manifest).keySet().stream()
+                                .map(this::image)
+                                .toList()),
+                marks,
+                EditMarks.EVERYWHERE)));
     }
 
     private Map<String, Long> erase(KeyMatch key) {
@@ -350,22 +452,30 @@ public final class SavepointEdit implements AutoCloseable {
         return ImmutableMap.copyOf(Maps.filterValues(counts, count -> count > 0));
     }
 
-    /** An entry remains of each, so that its dead letter does not wait again. */
     private long eraseQueued(SavedTopic saved, KeyMatch key) {
-        var replays = new ReplayTopic(manifest.applicationId());
+
         Map<String, StoreImage> sources = new HashMap<>();
         manifest.topics(Role.INPUT).forEach(topic -> sources.put(topic.name(), plainImage(topic, RowKind.RECORDS)));
         manifest.topics(Role.REPARTITION).forEach(topic -> sources.put(topic.name(), image(topic.name())));
         StoreImage entries = plainImage(saved, RowKind.RECORDS);
-        Predicate<Replay> isErased =
-                replay -> key.matches(sources.getOrDefault(replay.source().topic(), entries), replay.record());
-        byte[] erased = ReplayTopic.encode(ReplayState.SUPERSEDED);
-        return rewrite(
-                entries,
-                (partition, entry) -> Optional.of(
-                        replays.queuedIn(entry).filter(isErased).isPresent()
-                                ? new LogRecord(entry.offset(), entry.timestamp(), entry.key(), erased, entry.headers())
-                                : entry));
+        var count = new AtomicLong();
+        manifest = QueuedReplays.rewrite(
+                manifest,
+                draft,
+                replay -> {
+                    // A held record does not have the format of its task's input.
+                    StoreImage format = replay.holder().isEmpty()
+                            ? sources.getOrDefault(replay.source().topic(), entries)
+                            : entries;
+                    // The forwarded deletion subtracts a value that a queued update has yet to add.
+                    if ((forwards && replay.isUpdate()) || !key.matches(format, replay.record())) {
+                        return Optional.of(replay);
+                    }
+                    count.incrementAndGet();
+                    return Optional.empty();
+                },
+                ReplayState.SUPERSEDED);
+        return count.get();
     }
 
     private StoreImage plainImage(SavedTopic topic, RowKind kind) {
@@ -419,10 +529,43 @@ public final class SavepointEdit implements AutoCloseable {
         }
         formerKeys.add(image);
         List<RecordFile.Writer> files = newFiles(image);
-        long count = new KeyMove<>(image, store.keySerde(), newKeySerde, change, partitioner).copyTo(files);
+        var move = new KeyMove<>(image, store.keySerde(), newKeySerde, change, partitioner);
+        long count = move.copyTo(files);
         manifest = image.converted(true);
         replace(image.topic(), files.stream().map(RecordFile.Writer::finish).toList());
+        noteConversion(image);
+        if (image.kind().isTopic()) {
+            keepQueued(image, replay -> isOfTopic(replay, image) ? move.moved(replay) : Optional.of(replay));
+        } else if (!move.keepsKeys()) {
+            rekeyed.add(image.name());
+        }
         return count;
+    }
+
+    /** Returns the topics that still have the former keys of a store. Their replays would bring those back. */
+    private Set<String> withFormerKeysOf(String store) {
+        return Sets.filter(image(store).placingTopics(), topic -> !formerKeys.has(topic));
+    }
+
+    private void holdBackFormerKeys(String store) {
+        Set<String> topics = withFormerKeysOf(store);
+        topics.forEach(
+                topic -> marks.changed(EditMarks.placeOf(manifest.applicationId(), topic), EditMarks.Change.CONVERTED));
+        keepQueued(
+                image(store),
+                replay -> Optional.of(replay)
+                        .filter(any -> !topics.contains(replay.source().topic())));
+    }
+
+    private Stream<String> warningsOfReplays() {
+        Set<String> queued = QueuedReplays.sourcesIn(manifest, draft.path());
+        return Sets.union(
+                        dequeued, Sets.filter(rekeyed, store -> !Collections.disjoint(withFormerKeysOf(store), queued)))
+                .stream()
+                .map(
+                        name -> "queued replays for " + name
+                                + " have keys or values that this edit has not converted, so they are left out as UNORDERED."
+                                + " Let the application take them before the savepoint, or replay them as they are with --accept unordered-rows");
     }
 
     private long noteChanges(StoreImage image, long count) {
@@ -437,11 +580,12 @@ public final class SavepointEdit implements AutoCloseable {
 
     /** Returns why the changes so far may not have the intended result, such as unread records that will be added to an edited total. */
     public List<String> warnings() {
-        return step(() -> Stream.concat(
+        return step(() -> Streams.concat(
                         changedStores.stream().flatMap(name -> new RecordsUnderway(image(name)).warning().stream()),
                         unforwarded.stream()
                                 .map(name ->
-                                        name + " is not a table of the application, so its changes emit no update"))
+                                        name + " is not a table of the application, so its changes emit no update"),
+                        warningsOfReplays())
                 .toList());
     }
 
@@ -451,8 +595,13 @@ public final class SavepointEdit implements AutoCloseable {
      * @throws SavepointException if a store or repartition topic still has keys that {@link #rekey} has rewritten in another
      */
     public Savepoint commit() {
+
         warnings().forEach(LOG::warn);
         Path directory = step(() -> {
+            rekeyed.forEach(this::holdBackFormerKeys);
+            if (!manifest.deployment().isEmpty()) {
+                marks.toRecord().ifPresent(entry -> manifest = manifest.with(EditMarks.NAME, entry));
+            }
             formerKeys.requireNoneLeft(draft.path(), manifest);
             return draft.commit(manifest);
         });
@@ -478,7 +627,7 @@ public final class SavepointEdit implements AutoCloseable {
         List<RecordFile.Writer> files = newFiles(image);
         BiFunction<Integer, LogRecord, Optional<LogRecord>> counted = (partition, row) -> {
             Optional<LogRecord> changed = image.isSelected(row) ? change.apply(partition, row) : Optional.of(row);
-            if (changed.isEmpty() || !Arrays.equals(changed.get().value(), row.value())) {
+            if (differs(row, changed)) {
                 count.incrementAndGet();
             }
             return changed;

@@ -116,6 +116,23 @@ public final class RowEdits {
         return new LogRecord(-1, in.getLong(), key, FieldBytes.readBytes(in), FieldBytes.readHeaders(in));
     }
 
+    /** Returns whether the serialized key and value of a row are all that {@link #keyIn} and {@link #valueIn} need. */
+    public static boolean hasPlainRows(StateStore table) {
+        return table instanceof TypedStore<?, ?> store
+                && !(store.spec() instanceof WindowStoreSpec<?, ?>)
+                && !(store.spec() instanceof SessionStoreSpec<?, ?>)
+                && !store.binding().serdes().layout().hasHeaders();
+    }
+
+    public static Object keyIn(StateStore table, byte[] key) {
+        return ((TypedStore<?, ?>) table).binding().serdes().readKey(Bytes.wrap(key));
+    }
+
+    public static @Nullable Object valueIn(StateStore table, byte @Nullable [] value) {
+        StoreSerdes<?, ?> serdes = ((TypedStore<?, ?>) table).binding().serdes();
+        return value == null ? null : serdes.valueIn(serdes.layout().encode(value, 0, LogRecord.NO_HEADERS));
+    }
+
     /** Deserializes an edit for its store. Returns nothing if it deletes a row that is gone already, or its window has expired. */
     @SuppressWarnings("unchecked") // the keys and values come from the store's own serdes
     public static Optional<Record<Object, @Nullable Object>> updateOf(StateStore edited, LogRecord edit) {

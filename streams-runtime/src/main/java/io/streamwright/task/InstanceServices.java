@@ -9,11 +9,8 @@ import io.streamwright.task.input.Orders;
 import io.streamwright.task.output.Redirection;
 import io.streamwright.task.sink.ReplayedRows;
 import io.streamwright.task.time.UpstreamMonitor;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.apache.kafka.common.header.Header;
 
 /**
  * What all tasks of an instance share.
@@ -21,7 +18,6 @@ import org.apache.kafka.common.header.Header;
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
  * @param redirection present in a shadow
  * @param connectSources gives a new task its sources of work from outside the core
- * @param describeRows returns the headers with which a dead letter names the tables behind a record, given its source node and headers
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
@@ -33,5 +29,5 @@ public record InstanceServices(
         Optional<Redirection> redirection,
         Orders.Source orders,
         Consumer<TaskAccess> connectSources,
-        BiFunction<String, Header[], Map<String, String>> describeRows,
+
         ReplayedRows.Searches searches) {}

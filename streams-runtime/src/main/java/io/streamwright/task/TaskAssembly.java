@@ -19,7 +19,6 @@ import io.streamwright.task.output.TransactionOutput.Appending;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -115,10 +114,6 @@ public record TaskAssembly(
                 environment.applicationId(),
                 instance.history(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
-        deadLetters.describeRows(
-                (partition, headers) -> Optional.ofNullable(definition.inputs().get(partition))
-                        .map(source -> instance.describeRows().apply(source, headers))
-                        .orElse(Map.of()));
         var faults = new RecordFaults(handlers, output, deadLetters);
         var scope = new SkipScope(definition, settings);
         scope.warnIfNarrowed();

@@ -55,11 +55,11 @@ final class PackageMap {
             task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
             task.output   : PUBLIC topology log transaction task.rollback
-            task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
+            task.fault    : PUBLIC topology loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
-            control       : . errors topology loop log store assign
+            control       : . errors topology loop log store rows assign
             change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
-            change.replay : PUBLIC topology dsl loop log assign task task.input task.output task.rollback task.graph
+            change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill
             change.input  : topology log assign control
             change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input
             change.shadow : PUBLIC topology loop log assign task.input control change.input

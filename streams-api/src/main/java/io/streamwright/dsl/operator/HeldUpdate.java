@@ -123,7 +123,8 @@ final class HeldUpdate<K, V> extends WriteOrderTable.Entry implements Supplier<H
                         after.serializedValue(),
                         timestamp,
                         new RecordHeaders(headers).toArray(),
-                        Optional.ofNullable(origin));
+                        Optional.ofNullable(origin),
+                        isLatest() ? Optional.of(new HeldResult.OldValue(before.serializedValue())) : Optional.empty());
     }
 
     @Override

@@ -13,10 +13,12 @@ import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.change.input.InputReaders;
+import io.streamwright.control.Builds;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.EditMarks;
 import io.streamwright.control.Fill;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedFill;
@@ -149,6 +151,7 @@ public final class DeploymentCheck {
                                 + ". Remove it when it is no longer needed"));
         needsRecording = mayBeOutdated || comparison.hasChanges();
         follow(comparison.after().fill());
+        fills.recorded(comparison.after().stores());
         editedStores = comparison.after().editedStores();
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
@@ -225,10 +228,12 @@ public final class DeploymentCheck {
                 writer.replace(comparison.before(), comparison.after());
             }
             follow(comparison.after().fill());
+            fills.recorded(comparison.after().stores());
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
             }
+            fills.recorded(image.deployment().stores());
             Set<String> unfilled = fills.plan().fill().targets();
             if (!unfilled.isEmpty()) {
                 LOG.warn(
@@ -346,7 +351,7 @@ public final class DeploymentCheck {
                                     .equals(Optional.of(store.role().kind())));
             RecordedSerdes read = serdes.check(
                     store, ofRows, hasSameFormat && now.hasOwnChangelog() && existing.contains(now.topic()), report);
-            after.put(name, readings.addTo(now.following(old, read), ofRows));
+            after.put(name, new Builds(before).noteIn(readings.addTo(now.following(old, read), ofRows), name, fill));
             boolean returnsAsItWas =
                     old != null && old.isOrphaned() && !fill.targets().contains(name);
             if (old != null && returnsAsItWas && existing.contains(now.topic())) {
@@ -382,6 +387,7 @@ public final class DeploymentCheck {
                 before,
                 topic -> fillCheck.mayAbandon(topic, fill),
                 report);
+        after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
         Deployment described = recorded.withStores(after);
         Deployment next = planned.map(described::withFill).orElse(described);
         boolean listsTopics = ownTopics.isNeeded()

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -172,6 +173,11 @@ public final class FillPlan {
     private Route routeTo(Stream<TableOperator> ends) {
         return routeOf(
                 Route.encode(ends.flatMap(table -> table.store().stream()).toList(), fill.quiet()));
+    }
+
+    /** Returns the header with which an update reaches only some of the aggregations that share a topic. */
+    public Header headerTo(List<String> stores) {
+        return routeOf(Route.encode(stores, Set.of())).header();
     }
 
     Route routeOf(Bytes header) {

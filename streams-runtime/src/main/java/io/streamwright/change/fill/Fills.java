@@ -1,6 +1,7 @@
 package io.streamwright.change.fill;
 
 import io.streamwright.control.Fill;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;
@@ -9,6 +10,7 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopologyNode;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ public final class Fills {
     private volatile FillPlan plan;
     private volatile Optional<LookupWait> lookups = Optional.empty();
     private volatile AgeLimits ageLimits = AgeLimits.NONE;
+    private volatile Map<String, StoreRecord> recorded = Map.of();
 
     public Fills(Blueprint topology) {
         this.topology = topology;
@@ -41,6 +44,15 @@ public final class Fills {
     /** Sets the limits of the topics that the fill writes, before any task opens. */
     public void obey(AgeLimits limits) {
         ageLimits = limits;
+    }
+
+    /** Sets the records of the stores, which note the earlier fills, before any task opens. */
+    public void recorded(Map<String, StoreRecord> stores) {
+        recorded = stores;
+    }
+
+    public Map<String, StoreRecord> recorded() {
+        return recorded;
     }
 
     public FillPlan plan() {

@@ -3,6 +3,8 @@ package io.streamwright.change.replay;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.HashCode;
+import io.streamwright.control.Builds;
+import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.log.KeyPartitioner;
@@ -18,8 +20,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param target the number of the partition that has its key now, which differs after a rescale
  * @param record has its original offset
  * @param holder the store from which it had been taken when it failed; empty for an input record
- * @param aggregations the stores that an update of a regrouped table was meant for, with commas between; otherwise empty
+ * @param aggregations the stores that an update of a regrouped table was meant for, as {@link Builds} lists them; otherwise empty
  * @param acceptsUnordered whether it may become a row although newer rows cannot be ruled out
+ * @param lastEdit the number of the last {@linkplain EditMarks edit} before it failed
  */
 public record Replay(
         HashCode id,
@@ -28,7 +31,13 @@ public record Replay(
         LogRecord record,
         String holder,
         String aggregations,
-        boolean acceptsUnordered) {
+        boolean acceptsUnordered,
+        long lastEdit) {
+    /** Returns whether it is an update that the table in its holder has emitted. */
+    public boolean isUpdate() {
+        return !holder.isEmpty() && !aggregations.isEmpty();
+    }
+
     /** Returns the input of the task that takes it. */
     public TopicPartition input() {
         return new TopicPartition(source.topic(), target);
@@ -37,16 +46,11 @@ public record Replay(
     /** Returns a copy for the partition of its key among a number of them. */
     public Replay hashedAmong(int partitions) {
         byte[] key = record.key();
-        return key == null
-                ? this
-                : new Replay(
-                        id,
-                        source,
-                        KeyPartitioner.partition(key, partitions),
-                        record,
-                        holder,
-                        aggregations,
-                        acceptsUnordered);
+        return key == null ? this : movedTo(KeyPartitioner.partition(key, partitions));
+    }
+
+    public Replay movedTo(int partition) {
+        return new Replay(id, source, partition, record, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
     /** Returns a copy of a foreign-key subscription whose left row is now hashed among a number of partitions. */
@@ -62,7 +66,7 @@ public record Replay(
     }
 
     public Replay with(LogRecord other) {
-        return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered);
+        return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
     public long sizeBytes() {

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Suppliers;
 import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.fill.Fills;
+import io.streamwright.control.Builds;
+import io.streamwright.control.EditMarks;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.CommittedScan;
@@ -45,9 +48,12 @@ public final class ReplayFeed {
     private static final long DENIED_INTERVAL_MS = 30_000;
 
     final ReplayTopic topic;
+    final Fills fills;
     private final LogClient log;
     private final Executor background;
     private final Supplier<RowPaths> paths;
+    private final Supplier<UpdatePaths> updates;
+    private final Supplier<EditMarks> edits;
     private final Map<Runnable, Set<TopicPartition>> subscribers = new ConcurrentHashMap<>();
 
     /** When the next lookup is due; {@link Long#MAX_VALUE} while one runs. */
@@ -70,14 +76,29 @@ public final class ReplayFeed {
      */
     record Batch(List<Replay> replays, OptionalLong awaitedOffset) {}
 
-    public ReplayFeed(Blueprint topology, StreamsConfig config, LogClient log, Executor background) {
+    public ReplayFeed(Blueprint topology, Fills fills, StreamsConfig config, LogClient log, Executor background) {
         this.topic = new ReplayTopic(config.applicationId());
         this.log = log;
+        this.fills = fills;
+        this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
+        this.edits = Suppliers.memoize(() -> EditMarks.in(fills.recorded()));
         this.background = background;
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
     }
 
-    public RowPaths paths() {
+    UpdatePaths updates() {
+        return updates.get();
+    }
+
+    EditMarks edits() {
+        return edits.get();
+    }
+
+    Builds builds() {
+        return new Builds(fills.recorded());
+    }
+
+    RowPaths paths() {
         return paths.get();
     }
 

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
  * application's state, and is saved and restored with the changelogs. A reset keeps it, since it may not read the records again.
  *
  * <p>The key is the replay's id. The value has {@link FieldBytes}: the {@link ReplayState}, and for a queued record its topic,
- * partition (4), target (4), offset (8), timestamp (8), key, value, headers, holder, aggregations and consent (1). In the name of an internal
+ * partition (4), target (4), offset (8), timestamp (8), key, value, headers, holder, aggregations, consent (1) and, if there was one, the last edit (8). In the name of an internal
  * topic a slash stands for the application's id, which a restore can change.
  */
 public record ReplayTopic(String applicationId) {
@@ -61,6 +61,9 @@ public record ReplayTopic(String applicationId) {
         FieldBytes.writeText(out, replay.holder());
         FieldBytes.writeText(out, replay.aggregations());
         out.writeBoolean(replay.acceptsUnordered());
+        if (replay.lastEdit() != 0) {
+            out.writeLong(replay.lastEdit());
+        }
         return out.toByteArray();
     }
 
@@ -101,6 +104,7 @@ public record ReplayTopic(String applicationId) {
                         FieldBytes.readHeaders(in)),
                 FieldBytes.readText(in),
                 FieldBytes.readText(in),
-                in.get() != 0));
+                in.get() != 0,
+                in.hasRemaining() ? in.getLong() : 0));
     }
 }

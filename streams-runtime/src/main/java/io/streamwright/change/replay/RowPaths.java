@@ -32,13 +32,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the tables in which a record replaces a row, as opposed to those that aggregate it. Thread-safe. */
-public final class RowPaths {
+final class RowPaths {
     private static final Map<String, String> ORDERED = Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.ORDERED);
 
     private final Blueprint topology;
     private final Map<String, TopologyNode> nodes = new HashMap<>();
     private final ListMultimap<String, String> children = ArrayListMultimap.create();
     private final Map<String, Map<String, String>> descriptions = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> stateful = new ConcurrentHashMap<>();
     private final Set<String> keepers = new HashSet<>();
 
     /**
@@ -47,10 +48,11 @@ public final class RowPaths {
      * @param gates the nodes of the task that must not get an outdated row; empty if there is no such table
      * @param isOrdered whether the tables get their keys, and the order of their rows, from the node's partition alone
      * @param hasOtherUses whether the record also has effects that do not pass a gate
+     * @param stores the stores in which it replaces a row, each with whether the table is derived from another
      */
-    record Path(Set<String> gates, boolean isOrdered, boolean hasOtherUses) {}
+    record Path(Set<String> gates, boolean isOrdered, boolean hasOtherUses, Map<String, Boolean> stores) {}
 
-    public RowPaths(Blueprint topology) {
+    RowPaths(Blueprint topology) {
         this.topology = topology;
         topology.subTopologies().forEach(part -> part.nodes().forEach(node -> nodes.put(node.name(), node)));
         for (TopologyNode node : nodes.values()) {
@@ -66,7 +68,7 @@ public final class RowPaths {
     }
 
     /** Returns the headers for the dead letters of a source. Takes the record's sink if the source reads a topic that sinks share. */
-    public Map<String, String> describe(String source, Optional<String> sharingSink) {
+    Map<String, String> describe(String source, Optional<String> sharingSink) {
         var reader = (SourceNode) node(source);
         if (!(reader.valueDeserializer() instanceof SinkValues values)) {
             return descriptions.computeIfAbsent(source, this::describeTables);
@@ -86,9 +88,7 @@ public final class RowPaths {
 
     private Map<String, String> describeTables(String source) {
         if (!aggregationsOf(source).isEmpty()) {
-            return Map.of(
-                    DeadLetterHeaders.AGGREGATIONS,
-                    String.join(",", aggregationsOf(source).values()));
+            return Map.of();
         }
         Path path = from(source);
         if (!path.isOrdered) {
@@ -117,7 +117,44 @@ public final class RowPaths {
             }
         }
         return new Path(
-                gates, keepersBehind(start).stream().allMatch(keeper -> isOnlyInput(start, keeper)), hasOtherUses);
+                gates,
+                keepersBehind(start).stream().allMatch(keeper -> isOnlyInput(start, keeper)),
+                hasOtherUses,
+                rowStoresBehind(start));
+    }
+
+    private Map<String, Boolean> rowStoresBehind(String start) {
+        Map<String, Boolean> stores = new HashMap<>();
+        Predicate<TableOperator> keepsKeys = table -> table.kind() != Kind.AGGREGATION;
+        for (String keeper : keepersBehind(start)) {
+            TableOperator table = topology.tables().ofNode(keeper);
+            if (table != null) {
+                topology.tables().behind(table, keepsKeys).stream()
+                        .filter(keepsKeys)
+                        .flatMap(derived -> derived.store().stream())
+                        .forEach(store -> stores.put(store, true));
+            }
+            storesOf(keeper).forEach(store -> stores.put(store, false));
+        }
+        return stores;
+    }
+
+    /** Returns the stores that a node's records reach as a stream, and whose rows can depend on their order. */
+    List<String> statefulBehind(String start) {
+        return stateful.computeIfAbsent(
+                start,
+                any -> behind(start, this::isTable).stream()
+                        .filter(name -> isTable(name)
+                                ? requireNonNull(topology.tables().ofNode(name)).kind() == Kind.OF_STREAM
+                                : !keepers.contains(name)
+                                        && node(name) instanceof ProcessorNode processor
+                                        && !processor.work().isBuiltIn())
+                        .flatMap(name -> isTable(name)
+                                ? requireNonNull(topology.tables().ofNode(name)).store().stream()
+                                : storesOf(name).stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     /** A record cannot be told from others once it has passed a topic or a buffer. */

@@ -1,19 +1,21 @@
 package io.streamwright.change.replay;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.HashCode;
+import io.streamwright.control.EditMarks;
+import io.streamwright.dsl.operator.Change;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
+import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.TaskContext;
@@ -23,17 +25,22 @@ import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +52,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A batch is loaded when all of the task's earlier entries are decided, so none of its records has been taken.
  *
- * <p><b>Invariant: a record reaches a table only if the task has processed no later one of its key.</b> The task watches
+ * <p><b>Invariant: a record reaches a table only if the task has processed no later one of its key, and no edit has replaced its row since.</b> The task watches
  * its input for the batch's keys from before {@link LaterRecords} searches the topic, so no record escapes both.
  *
  * <p>Confined to the task's thread.
@@ -57,6 +64,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     private final ReplayFeed feed;
     private final TaskAccess task;
+    private final TaskSkips skips;
     private final Map<TopicPartition, String> sources;
     private final Map<TopicPartition, InputQueue> queues;
     private final TaskContext context;
@@ -82,7 +90,8 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     private record RowKey(TopicPartition input, @Nullable Bytes key) {}
 
-    private TaskReplays(ReplayFeed feed, TaskAccess task) {
+    private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips) {
+        this.skips = skips;
         this.feed = feed;
         this.task = task;
         this.sources = task.definition().inputs();
@@ -94,7 +103,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     /** Makes a new task take its replays, as soon as the feed has one for it. */
     public static void connect(ReplayFeed feed, TaskAccess task) {
-        Runnable start = () -> new TaskReplays(feed, task).start();
+        var skips = new TaskSkips(feed, task);
+        task.nodes().assessSkipsWith(skips);
+        Runnable start = () -> new TaskReplays(feed, task, skips).start();
         task.context()
                 .rollback()
                 .register(feed.subscribe(task.definition().inputs().keySet(), () -> task.post(start)));
@@ -167,13 +178,16 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         awaitedOffset = loaded.awaitedOffset();
         batch = loaded.replays();
         List<Replay> rows = batch.stream()
-                .filter(replay ->
-                        replay.record().key() != null && !pathOf(replay).gates().isEmpty())
+                .filter(replay -> replay.record().key() != null && isRow(replay))
                 .toList();
         rows.forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
         objections = rows.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
                 : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log));
+    }
+
+    private boolean isRow(Replay replay) {
+        return !replay.isUpdate() && !pathOf(replay).gates().isEmpty();
     }
 
     private RowPaths.Path pathOf(Replay replay) {
@@ -185,10 +199,12 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     public Unit runNext() {
         Replay replay = batch.get(outcomes.size());
         RowPaths.Path path = pathOf(replay);
-        ReplayState outcome = path.gates().isEmpty() ? ReplayState.APPLIED : outcomeOfRow(replay, path);
+        ReplayState outcome = isRow(replay) ? outcomeOfRow(replay, path) : ReplayState.APPLIED;
         InputQueue input = requireNonNull(queues.get(replay.input()));
         Unit unit = Unit.LEFT_OUT;
-        if (outcome == ReplayState.APPLIED) {
+        if (replay.isUpdate()) {
+            unit = repeatUpdate(replay);
+        } else if (outcome == ReplayState.APPLIED) {
             unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
             unit = apply(replay, input.node(), path.gates());
@@ -204,17 +220,87 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     /** Returns the aggregations that are newer than an update of their table. They began with rows that included it. */
     private Set<String> filledSince(Replay update) {
-        if (update.aggregations().isEmpty()) {
-            return Set.of();
-        }
-        List<String> meant = Splitter.on(',').splitToList(update.aggregations());
         return Maps.filterValues(
                         feed.paths().aggregationsOf(requireNonNull(sources.get(update.input()))),
-                        store -> !meant.contains(store))
+                        store -> update.holder().isEmpty() && !isOwed(update, store))
                 .keySet();
     }
 
+    private boolean isOwed(Replay update, String store) {
+        return feed.builds().isListed(store, update.aggregations());
+    }
+
+    /** Emits a table's update again, for the aggregations that still lack it. */
+    private Unit repeatUpdate(Replay update) {
+        UpdatePaths ways = feed.updates();
+        Optional<TableOperator> table = ways.tables.ofStore(update.holder()).filter(skips::isReadable);
+        List<TableOperator> reachable =
+                table.map(from -> ways.repeatableBehind(from, from.node())).orElse(List.of());
+        Map<Boolean, List<TableOperator>> owed = ways.tables.all().stream()
+                .filter(other ->
+                        other.store().filter(store -> isOwed(update, store)).isPresent())
+                .collect(Collectors.partitioningBy(reachable::contains));
+        skips.reportOutdated(UpdatePaths.storesOf(requireNonNull(owed.get(false))));
+        List<TableOperator> ends = requireNonNull(owed.get(true));
+        if (ends.isEmpty()) {
+            return Unit.LEFT_OUT;
+        }
+        Headers headers = new RecordHeaders(update.record().headers()).remove(DeadLetterHeaders.OLD_VALUE);
+        if (ends.size() < reachable.size()) {
+            headers.add(feed.fills.plan().headerTo(UpdatePaths.storesOf(ends)));
+        }
+        nodes.without(
+                ways.besideWay(table.orElseThrow(), ends),
+                () -> emit(update, table.orElseThrow().node(), headers));
+        return Unit.STEP;
+    }
+
+    private void emit(Replay update, String node, Headers headers) {
+        LogRecord row = update.record();
+        var marked = new RecordHeaders(ReplayMark.headersOf(update));
+        byte[] old =
+                requireNonNull(marked.lastHeader(DeadLetterHeaders.OLD_VALUE)).value();
+        var shown = new HeldResult(
+                new byte[0],
+                row.key(),
+                row.value(),
+                row.timestamp(),
+                marked.remove(DeadLetterHeaders.OLD_VALUE).toArray(),
+                Optional.empty(),
+                Optional.of(new HeldResult.OldValue(old)));
+        StateStore store = context.stores().store(update.holder());
+        nodes.runUnit(
+                node,
+                update.id(),
+                shown,
+                () -> nodes.forward(
+                        node,
+                        new Record<>(
+                                RowEdits.keyIn(store, requireNonNull(row.key()).clone()),
+                                new Change<>(
+                                        RowEdits.valueIn(store, copyOf(row.value())),
+                                        RowEdits.valueIn(store, copyOf(old))),
+                                row.timestamp(),
+                                headers)));
+    }
+
     private ReplayState outcomeOfRow(Replay replay, RowPaths.Path path) {
+        ReplayState outcome = outcomeAmongRecords(replay, path);
+        for (Map.Entry<String, Boolean> store : path.stores().entrySet()) {
+            EditMarks.Verdict edit =
+                    feed.edits().about(store.getKey(), replay.record().key(), replay.lastEdit());
+            boolean isDerived = store.getValue();
+            if (edit == EditMarks.Verdict.REPLACED && !isDerived) {
+                return ReplayState.SUPERSEDED;
+            }
+            if (edit != EditMarks.Verdict.UNTOUCHED && outcome == ReplayState.APPLIED && !replay.acceptsUnordered()) {
+                outcome = ReplayState.UNORDERED;
+            }
+        }
+        return outcome;
+    }
+
+    private ReplayState outcomeAmongRecords(Replay replay, RowPaths.Path path) {
         // Records that were handed over are in no topic.
         boolean isOrdered =
                 path.isOrdered() && requireNonNull(queues.get(replay.input())).handedRecords() == 0;
@@ -230,9 +316,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         LogRecord original = replay.record();
         // The serialized input follows a record into calls and to the handlers, so a new dead letter finds the mark
         // there.
-        Header[] marked = new RecordHeaders(original.headers())
-                .add(DeadLetterHeaders.REPLAY_MARK, replay.id().toString().getBytes(UTF_8))
-                .toArray();
+        Header[] marked = ReplayMark.headersOf(replay);
         // A deserializer may change the arrays, and a rewind needs them again.
         var raw = new LogRecord(
                 original.offset(), original.timestamp(), copyOf(original.key()), copyOf(original.value()), marked);

@@ -64,7 +64,7 @@ public final class DeadLetterHeaders {
     /** The id of the replay in which the record has failed again. */
     public static final String REPLAY = OWN + "replay";
 
-    /** Has that id in the serialized form of a record that is being replayed. Processors do not see it. */
+    /** Begins with that id, in the serialized form of a record that is being replayed. Processors do not see it. */
     public static final String REPLAY_MARK = "__streamwright.replay";
 
     /** Present for a {@link HeldRecord}. */
@@ -73,8 +73,20 @@ public final class DeadLetterHeaders {
     /** Lets a command tell which rows of tables their task would leave out: {@link #ORDERED} or {@link #UNORDERED}. */
     public static final String ROW = OWN + "row";
 
-    /** For an update of a regrouped table, the stores that it was meant for, with commas between. */
+    /** For an update of a regrouped table, the stores that lack it and to which a replay gives it. */
     public static final String AGGREGATIONS = OWN + "aggregations";
+
+    /** The stores that lack an update of their table, and to which no replay can give it. */
+    public static final String OUTDATED = OWN + "outdated";
+
+    /** The stores of the stream aggregations and processors that the record reaches, with commas between. */
+    public static final String STATEFUL = OWN + "stateful";
+
+    /** The number of the last edit of the state before the failure; absent if there was none. */
+    public static final String EDIT = OWN + "edit";
+
+    /** The bytes of the value that a table's update has replaced. This header is part of the record. */
+    public static final String OLD_VALUE = "__streamwright.old.value";
 
     /** The record is nothing but a row, which the next record of its key replaces. */
     public static final String ORDERED = "ordered";

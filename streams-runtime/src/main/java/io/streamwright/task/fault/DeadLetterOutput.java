@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
@@ -50,7 +49,7 @@ public final class DeadLetterOutput {
     /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
     private final Set<String> keyedTopics = new HashSet<>();
 
-    private BiFunction<TopicPartition, Header[], Map<String, String>> rows = (input, headers) -> Map.of();
+    private SkipImpact impact = SkipImpact.NONE;
 
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
@@ -75,9 +74,22 @@ public final class DeadLetterOutput {
         this.topicIds = topicIds;
     }
 
-    /** Sets the source of the headers that describe the tables behind an input record. */
-    public void describeRows(BiFunction<TopicPartition, Header[], Map<String, String>> ofInputs) {
-        rows = ofInputs;
+    void assessWith(SkipImpact ofTask) {
+        impact = ofTask;
+    }
+
+    /** Reports a skip, and returns its dead letters with the task's headers. */
+    List<ProducerRecord<byte[], byte[]>> describe(Skip skip, DeadLetterFacts facts) {
+        List<ProducerRecord<byte[], byte[]>> described = skip.deadLetters().stream()
+                .map(deadLetter -> describe(deadLetter, skip.at(), facts))
+                .toList();
+        impact.skipped(
+                skip.at(),
+                facts,
+                described.stream()
+                        .anyMatch(deadLetter ->
+                                DeadLetterHeaders.areIn(deadLetter.headers().toArray())));
+        return described;
     }
 
     /** Adds the task's headers to a dead letter of the built-in format. */
@@ -116,7 +128,8 @@ public final class DeadLetterOutput {
         if (!deploymentId.isEmpty()) {
             add(headers, DeadLetterHeaders.DEPLOYMENT, deploymentId);
         }
-        addForReplay(headers, deadLetter, at);
+        impact.describe(at, facts, headers);
+        addHolder(headers, deadLetter, at);
         if (ofInput.stream().anyMatch(DeadLetterHeaders::isReserved)) {
             add(headers, DeadLetterHeaders.INHERITED, inherited);
         }
@@ -136,12 +149,7 @@ public final class DeadLetterOutput {
                 .toArray());
     }
 
-    private void addForReplay(Headers headers, ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
-        Optional.ofNullable(at.headers().lastHeader(DeadLetterHeaders.REPLAY_MARK))
-                .ifPresent(mark -> headers.add(DeadLetterHeaders.REPLAY, mark.value()));
-        Optional.ofNullable(at.source())
-                .map(source -> rows.apply(source, at.headers().toArray()))
-                .ifPresent(described -> described.forEach((name, value) -> add(headers, name, value)));
+    private void addHolder(Headers headers, ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
         Header mark = deadLetter.headers().lastHeader(HeldRecord.MARK);
         if (mark != null && at.isDerived()) {
             HeldRecord held = HeldRecord.parse(new String(mark.value(), UTF_8));

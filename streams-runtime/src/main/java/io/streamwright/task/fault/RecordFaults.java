@@ -139,6 +139,15 @@ public final class RecordFaults implements TransactionalState {
         skipsWholeRecords = whole;
     }
 
+    public void assessSkipsWith(SkipImpact impact) {
+        deadLetterOutput.assessWith(impact);
+    }
+
+    /** Returns false if the handlers are known to skip nothing. */
+    public boolean maySkip() {
+        return handlers.maySkip();
+    }
+
     public boolean skipsWholeRecords() {
         return skipsWholeRecords;
     }
@@ -606,11 +615,15 @@ public final class RecordFaults implements TransactionalState {
         }
     }
 
+    private void write(Skip skip, boolean hasEffects) {
+        write(skip, hasEffects, Optional.empty());
+    }
+
     /** Writes the dead letters of a skipped record into the transaction. Fails the task if one is refused. */
-    public void write(Skip skip, boolean hasEffects) {
-        var facts = new DeadLetterFacts(skip.at().isDerived(), hasEffects, skip.key());
-        for (ProducerRecord<byte[], byte[]> deadLetter : skip.deadLetters()) {
-            write(skip.kind(), skip.at(), skip.error(), deadLetterOutput.describe(deadLetter, skip.at(), facts));
+    public void write(Skip skip, boolean hasEffects, Optional<DeadLetterFacts.Emission> emission) {
+        var facts = new DeadLetterFacts(skip.at().isDerived(), hasEffects, skip.key(), emission);
+        for (ProducerRecord<byte[], byte[]> deadLetter : deadLetterOutput.describe(skip, facts)) {
+            write(skip.kind(), skip.at(), skip.error(), deadLetter);
         }
         count(skip.kind(), skip.at(), skip.error());
     }

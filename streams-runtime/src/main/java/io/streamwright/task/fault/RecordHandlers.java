@@ -1,7 +1,10 @@
 package io.streamwright.task.fault;
 
+import io.streamwright.errors.DefaultProductionExceptionHandler;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.LogAndFailExceptionHandler;
+import io.streamwright.errors.LogAndFailProcessingExceptionHandler;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
 import java.util.function.Consumer;
@@ -25,6 +28,12 @@ public record RecordHandlers(
             other.accept(error);
         };
         return new RecordHandlers(deserialization, processing, production, classifier, both);
+    }
+
+    boolean maySkip() {
+        return deserialization.getClass() != LogAndFailExceptionHandler.class
+                || processing.getClass() != LogAndFailProcessingExceptionHandler.class
+                || production.getClass() != DefaultProductionExceptionHandler.class;
     }
 
     /** Returns the configuration key and class name of the exception handler for a kind of error, for messages. */

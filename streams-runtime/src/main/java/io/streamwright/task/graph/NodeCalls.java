@@ -7,6 +7,7 @@ import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.SkipImpact;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import java.util.Map;
@@ -70,6 +71,11 @@ public final class NodeCalls {
                         .accept(withHeaders.apply(new RecordHeaders(raw.headers())
                                 .remove(DeadLetterHeaders.REPLAY_MARK)
                                 .toArray())));
+    }
+
+    /** Sets what describes the skipped failures of the nodes. */
+    public void assessSkipsWith(SkipImpact impact) {
+        faults.assessSkipsWith(impact);
     }
 
     /** Runs {@code work}, during which no record reaches the named nodes. */

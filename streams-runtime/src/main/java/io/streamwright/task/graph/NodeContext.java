@@ -513,6 +513,11 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
+    public boolean maySkipRecords() {
+        return faults.maySkip();
+    }
+
+    @Override
     public boolean isReplay() {
         return task.isReplaying();
     }

@@ -1,14 +1,17 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.DeadLetterFacts;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Skip;
 import io.streamwright.task.fault.Verdicts.Verdict;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +48,15 @@ public final class WorkUnits {
      * @param wantsWhole whether a skip should end the unit, and not only the failing step
      */
     public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work) {
+        return run(id, earlier, wantsWhole, null, work);
+    }
+
+    private boolean run(
+            Supplier<Object> id,
+            EarlierEffects earlier,
+            boolean wantsWhole,
+            @Nullable GraphNode emitter,
+            Runnable work) {
         boolean isWhole = wantsWhole && task.punctuations().wouldSurviveRewind();
         long effectsBefore = task.cursor().effects();
         if (isWhole) {
@@ -63,11 +75,19 @@ public final class WorkUnits {
             } else if (wantsWhole) {
                 warnOfPunctuations();
             }
-            skips.forEach(skip -> faults.write(skip, (hasEffects && !isWhole) || earlier != EarlierEffects.NONE));
+            skips.forEach(skip -> faults.write(
+                    skip, (hasEffects && !isWhole) || earlier != EarlierEffects.NONE, emissionOf(emitter, isWhole)));
             return !isWhole;
         } finally {
             task.cursor().undoLog().giveUp();
         }
+    }
+
+    private Optional<DeadLetterFacts.Emission> emissionOf(@Nullable GraphNode node, boolean isWhole) {
+        Supplier<HeldResult> result = task.cursor().held();
+        return node == null || result == null
+                ? Optional.empty()
+                : Optional.of(new DeadLetterFacts.Emission(node.name(), result.get(), isWhole));
     }
 
     private void warnOfPunctuations() {
@@ -137,7 +157,7 @@ public final class WorkUnits {
         }
         int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
         boolean isWhole = maySkipWhole && faults.skipsWholeRecords() && (setbacks == null || setbacks.canUndoResults());
-        run(id, EarlierEffects.LASTING, isWhole, () -> runIn(node, record, work));
+        run(id, EarlierEffects.LASTING, isWhole, node, () -> runIn(node, record, work));
         if (setbacks != null
                 && setbacks.search().isActive()
                 && setbacks.largestWrite().sizeBytes() > largestBefore) {
@@ -162,7 +182,7 @@ public final class WorkUnits {
                         false,
                         () -> faults.askProcessingHandler(task.faultContext(node), record, verdict.error()))
                 : verdict.skips();
-        skips.forEach(skip -> faults.write(skip, hasEffects));
+        skips.forEach(skip -> faults.write(skip, hasEffects, emissionOf(node, true)));
         task.setbacks().verdicts().applied(new Verdict(verdict.unit(), verdict.error(), skips, hasEffects));
     }
 

@@ -1,5 +1,8 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.dsl.operator.join.WindowRetention;
@@ -12,8 +15,8 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.header.Headers;
@@ -33,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>So the row subscribes again at the commit and demands a response, unless a newer one has arrived or is known to be
  * on its way. The hash of this renewal is remembered until its response arrives, which ends the exchange even if no two
  * serializations are equal. If a restart forgets it, the row renews once more.
+ *
+ * <p>If a handler may skip records, no response is known to be on its way. A row can then have several renewals.
  *
  * <p>A replayed subscription or response may be outdated in both tables, so it only makes its row renew.
  *
@@ -61,7 +66,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     private final Map<Bytes, Dropped> unresolved = new LinkedHashMap<>();
 
     /** Subscriptions that were resent after a stale response and await their own response, by serialized left key. */
-    private final Map<Bytes, Renewal> renewals = new HashMap<>();
+    private final ListMultimap<Bytes, Renewal> renewals = ArrayListMultimap.create();
 
     private TableLookup.@Nullable Rows<K, V> rows;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
@@ -145,8 +150,14 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
             return null;
         }
         Bytes key = asking().keyBytes(record.headers(), record.key());
-        Renewal renewal = renewals.get(key);
-        return renewal != null && Objects.equals(renewal.hash, record.value().rowHash()) ? renewals.remove(key) : null;
+        List<Renewal> sent = renewals.get(key);
+        int index = Iterables.indexOf(
+                sent, renewal -> Objects.equals(renewal.hash, record.value().rowHash()));
+        if (index < 0) {
+            return null;
+        }
+        sent.subList(0, index).clear(); // they were skipped or overtaken
+        return sent.remove(0);
     }
 
     /**
@@ -168,8 +179,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         logger.debug("task={} stale foreign-key response dropped", context().taskId());
         OperatorNotes.of(context()).dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
         Bytes key = asking().keyBytes(record.headers(), record.key());
-        boolean isReplaced = renewals.containsKey(key)
-                || (!mayDelete && asking().isUpdatedTo(key, hash, context().currentSystemTimeMs()));
+        boolean isReplaced = !OperatorNotes.of(context()).maySkipRecords()
+                && (renewals.containsKey(key)
+                        || (!mayDelete
+                                && asking().isUpdatedTo(key, hash, context().currentSystemTimeMs())));
         if (!isReplaced && canHaveResult(record.key(), value)) {
             unresolved.put(key, new Dropped(record.timestamp(), record.headers()));
         }
@@ -203,8 +216,9 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                 .forward(
                         new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers),
                         children.subscriptions());
-        renewals.put(
-                keyBytes, new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value())));
+        var renewal = new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value()));
+        renewals.remove(keyBytes, renewal);
+        renewals.put(keyBytes, renewal);
     }
 
     @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass

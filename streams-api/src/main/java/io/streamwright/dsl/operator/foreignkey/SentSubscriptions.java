@@ -33,7 +33,7 @@ public final class SentSubscriptions {
                     Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BYTE, FIRST_SLOTS * Long.BYTES, MAX_BYTES)
             / Long.BYTES));
 
-    /** A subscription that a handler has skipped gets no response, and must not pass for being on its way for good. */
+    /** Another instance may have a handler that skips a subscription, which must not pass for being on its way for good. */
     private static final long MAX_AGE_MS = 5 * 60_000;
 
     private static final long UNKNOWN = 0;

@@ -1,0 +1,206 @@
+package io.streamwright.change.replay;
+
+import static io.streamwright.change.replay.UpdatePaths.storesOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.control.Fill;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
+import io.streamwright.loop.Nonces;
+import io.streamwright.store.RowEdits;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.fault.DeadLetterFacts;
+import io.streamwright.task.fault.DeadLetterFacts.Emission;
+import io.streamwright.task.fault.FaultContext;
+import io.streamwright.task.fault.SkipImpact;
+import io.streamwright.topology.SinkTopic;
+import io.streamwright.topology.TableOperator;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works out which stores lack a record that a task skips.
+ *
+ * <p><b>Rule: if a table has an update that a store behind it lacks, then a replay gives it to that store, or a warning names the
+ * store.</b> An aggregation takes updates in any order, so the dead letter of a cached update keeps both of its values.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class TaskSkips implements SkipImpact {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskSkips.class);
+
+    private final ReplayFeed feed;
+    private final TaskAccess task;
+    private final Set<String> reported = new HashSet<>();
+    private final Set<String> reportedOutputs = new HashSet<>();
+
+    /**
+     * The stores that differ from their tables after a skip.
+     *
+     * @param awaiting the aggregations that a replay repairs
+     * @param outdated those that only a rebuild repairs
+     */
+    private record Lack(List<String> awaiting, List<String> outdated) {}
+
+    TaskSkips(ReplayFeed feed, TaskAccess task) {
+        this.feed = feed;
+        this.task = task;
+    }
+
+    @Override
+    public void describe(FaultContext at, DeadLetterFacts facts, Headers headers) {
+        Optional<ReplayMark> replay = ReplayMark.in(at.headers());
+        add(headers, DeadLetterHeaders.REPLAY, replay.map(ReplayMark::id).orElse(""));
+        long lastEdit = replay.map(ReplayMark::lastEdit).orElse(feed.edits().lastEdit());
+        add(headers, DeadLetterHeaders.EDIT, lastEdit == 0 ? "" : Long.toString(lastEdit));
+        sourceOf(at)
+                .ifPresent(source -> feed.paths()
+                        .describe(source, SinkTopic.sinkIn(at.headers().toArray()))
+                        .forEach((name, value) -> add(headers, name, value)));
+        Lack lack = lackAfter(at, facts);
+        add(headers, DeadLetterHeaders.AGGREGATIONS, feed.builds().list(lack.awaiting));
+        add(headers, DeadLetterHeaders.OUTDATED, feed.builds().list(lack.outdated));
+        if (lack.awaiting.isEmpty()) {
+            sourceOf(at)
+                    .or(() -> facts.emission().map(Emission::node))
+                    .ifPresent(start -> add(
+                            headers,
+                            DeadLetterHeaders.STATEFUL,
+                            String.join(",", feed.paths().statefulBehind(start))));
+        } else if (at.isDerived()) {
+            addUpdate(facts.emission().orElseThrow(), headers);
+        }
+    }
+
+    /** Equal updates can follow each other, and one can fail in several branches, so each dead letter has an id of its own. */
+    private void addUpdate(Emission update, Headers headers) {
+        String store = requireNonNull(feed.updates().tables.ofNode(update.node()))
+                .store()
+                .orElseThrow();
+        TopicPartition input = task.definition().inputs().keySet().iterator().next();
+        add(
+                headers,
+                DeadLetterHeaders.HELD,
+                new HeldRecord(store, Long.toHexString(Nonces.next()), input, -1).toText());
+        headers.add(
+                DeadLetterHeaders.OLD_VALUE,
+                update.result().replaced().orElseThrow().bytes());
+    }
+
+    private static void add(Headers headers, String name, String value) {
+        if (!value.isEmpty()) {
+            headers.add(name, value.getBytes(UTF_8));
+        }
+    }
+
+    @Override
+    public void skipped(FaultContext at, DeadLetterFacts facts, boolean hasDeadLetter) {
+        Lack lack = lackAfter(at, facts);
+        reportOutdated(lack.outdated);
+        if (facts.emission()
+                .map(result -> feed.updates().tables.ofNode(result.node()))
+                .isPresent()) {
+            reportOutputs(feed.updates().outputsFrom(stoppedAt(at, facts.emission())));
+        }
+        if (!hasDeadLetter) {
+            reportOutdated(lack.awaiting);
+            Optional<String> stoppedAt = facts.hasEffects() ? Optional.of(at.processorNodeId()) : sourceOf(at);
+            stoppedAt
+                    .filter(any -> !at.isDerived())
+                    .ifPresent(node -> reportOutdated(storesOf(feed.updates().derivedFrom(node))));
+        }
+    }
+
+    void reportOutdated(List<String> stores) {
+        if (reported.addAll(stores)) {
+            LOG.warn(
+                    "task {} has skipped an update of a table that no replay can repeat, so stores {} and their outputs may be wrong."
+                            + " Fix the cause, and rename them to rebuild them (logged once)",
+                    task.context().environment().taskId(),
+                    stores);
+        }
+    }
+
+    private void reportOutputs(List<String> topics) {
+        if (reportedOutputs.addAll(topics)) {
+            LOG.warn(
+                    "task {} has skipped an update of a table, which no replay gives to topics {}. They lack it until the row is written again (logged once)",
+                    task.context().environment().taskId(),
+                    topics);
+        }
+    }
+
+    /** Returns the first node whose work on a result is missing. */
+    private static String stoppedAt(FaultContext at, Optional<Emission> emission) {
+        return emission.filter(Emission::isSkippedWhole).map(Emission::node).orElse(at.processorNodeId());
+    }
+
+    private Optional<String> sourceOf(FaultContext at) {
+        return Optional.ofNullable(at.source()).map(task.definition().inputs()::get);
+    }
+
+    private Lack lackAfter(FaultContext at, DeadLetterFacts facts) {
+        Lack lack = at.isDerived() ? ofResult(at, facts.emission()) : ofInput(at, facts);
+        return ReplayMark.in(at.headers())
+                .map(first -> new Lack(
+                        stillOwed(lack.awaiting, first),
+                        first.aggregations().isEmpty() ? lack.outdated : stillOwed(lack.outdated, first)))
+                .orElse(lack);
+    }
+
+    private List<String> stillOwed(List<String> stores, ReplayMark first) {
+        return stores.stream()
+                .filter(store -> feed.builds().isListed(store, first.aggregations()))
+                .toList();
+    }
+
+    /** If a table has kept the record, its replay replaces the row by itself, which adds nothing to an aggregation. */
+    private Lack ofInput(FaultContext at, DeadLetterFacts facts) {
+        Fill fill = feed.fills.plan().fill();
+        boolean precedesFill =
+                at.source() != null && at.offset() < fill.outdatedBelow().getOrDefault(at.source(), 0L);
+        return new Lack(
+                sourceOf(at).stream()
+                        .flatMap(source -> feed.paths().aggregationsOf(source).values().stream())
+                        .filter(store -> !(precedesFill && fill.targets().contains(store)))
+                        .toList(),
+                facts.hasEffects() ? storesOf(feed.updates().subtractingBehind(at.processorNodeId())) : List.of());
+    }
+
+    private Lack ofResult(FaultContext at, Optional<Emission> emission) {
+        UpdatePaths paths = feed.updates();
+        String stoppedAt = stoppedAt(at, emission);
+        List<TableOperator> outdated = new ArrayList<>(paths.derivedFrom(stoppedAt));
+        TableOperator table = emission.filter(
+                        update -> update.result().replaced().isPresent())
+                .map(update -> paths.tables.ofNode(update.node()))
+                .orElse(null);
+        outdated.remove(table);
+        // In the replacement jars, the dead letter has the update's last input record instead of the row.
+        List<TableOperator> awaiting = table != null && at.source() == null && isReadable(table)
+                ? paths.repeatableBehind(table, stoppedAt)
+                : List.of();
+        outdated.removeAll(awaiting);
+        // Those behind an awaiting aggregation follow it, unless the update had a second way to them.
+        outdated.removeIf(next -> !awaiting.isEmpty()
+                && paths.tables.before(next, other -> !awaiting.contains(other)).stream()
+                        .noneMatch(other -> other.equals(table)));
+        return new Lack(storesOf(awaiting), storesOf(outdated));
+    }
+
+    /** Returns whether the task can read a table's rows from dead letters. */
+    boolean isReadable(TableOperator table) {
+        return table.store()
+                .filter(task.definition().subTopology().stores()::contains)
+                .filter(store -> RowEdits.hasPlainRows(task.context().stores().store(store)))
+                .isPresent();
+    }
+}

@@ -1,0 +1,62 @@
+package io.streamwright.control;
+
+import com.google.common.base.Splitter;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Tells a store from what it was before a {@link Fill}. A dead letter lists the stores that lack its update. One that was filled since
+ * has begun with rows that include that update.
+ *
+ * <p>A list has commas between its items: each store's name, which earlier releases compare, and {@code name@fill} if it was filled.
+ *
+ * @param stores the recorded stores
+ */
+public record Builds(Map<String, StoreRecord> stores) {
+    private static final String FILLED = "filled";
+    private static final Splitter ITEMS = Splitter.on(',').omitEmptyStrings();
+
+    /** Returns the next record of a store, with the id of its last fill. */
+    public StoreRecord noteIn(StoreRecord next, String store, Fill fill) {
+        Set<String> id = fill.targets().contains(store) ? Set.of(Long.toString(fill.id())) : fillOf(store);
+        return id.isEmpty() ? next : next.noting(FILLED, id);
+    }
+
+    public String list(Collection<String> names) {
+        return names.stream()
+                .flatMap(store -> Stream.of(store, itemOf(store)))
+                .distinct()
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns whether a list has a store as it is now. An empty one, as of Kafka Streams, has all that were never filled. */
+    public boolean isListed(String store, String list) {
+        return list.isEmpty()
+                ? fillOf(store).isEmpty()
+                : ITEMS.splitToList(list).contains(itemOf(store));
+    }
+
+    public static List<String> namesIn(String list) {
+        return ITEMS.splitToStream(list).filter(item -> !item.contains("@")).toList();
+    }
+
+    /** Returns the stores of a list that are still in use, and were not filled since. */
+    public List<String> unchangedIn(String list) {
+        return ITEMS.splitToStream(list)
+                .filter(store -> stores.containsKey(store) && !stores.get(store).isOrphaned() && isListed(store, list))
+                .toList();
+    }
+
+    private String itemOf(String store) {
+        return fillOf(store).stream().map(id -> store + "@" + id).findAny().orElse(store);
+    }
+
+    private Set<String> fillOf(String store) {
+        StoreRecord record = stores.get(store);
+        return record == null ? Set.of() : record.noted(FILLED);
+    }
+}

@@ -1,0 +1,171 @@
+package io.streamwright.control;
+
+import com.google.common.base.Enums;
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import io.streamwright.rows.RegistryPrefix;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the edits of savepoints have changed, so that the replay of an earlier dead letter does not undo it. Immutable.
+ *
+ * <p>Edits have growing numbers, and a dead letter has that of the last edit before it. The marks are an entry of the deployment record,
+ * and so are saved and restored with the state. It has a note for each place, which is a store, a topic, or {@link #EVERYWHERE}. A note
+ * lists {@code mark:edit}, oldest first. A mark is a {@link Change} or the hash of a key, never the key itself.
+ */
+public final class EditMarks {
+    /** No store can have this name. */
+    public static final String NAME = "application edits";
+
+    /** The place of erased keys. */
+    public static final String EVERYWHERE = "all stores";
+
+    // The entry must fit into one record. A mark takes about 25 bytes, and a key needs up to two.
+    private static final int MAX_MARKS = 500;
+    private static final int MAX_ERASURE_MARKS = 4_000;
+
+    private final Map<String, Map<String, Long>> byPlace;
+    private final long lastEdit;
+
+    /** What has happened to a place as a whole. The names are stored. */
+    public enum Change {
+        /** More keys were edited than it has marks for. */
+        MORE_KEYS,
+        /** Its records have other keys or values, perhaps in another format. */
+        CONVERTED,
+        /** Keys were erased by a test, which saw only those that the savepoint had. */
+        TESTED
+    }
+
+    /** Whether an edit has replaced what an earlier record says about a key, in order of certainty. */
+    public enum Verdict {
+        UNTOUCHED,
+        DOUBTFUL,
+        REPLACED
+    }
+
+    private EditMarks(Map<String, Map<String, Long>> byPlace) {
+        this.byPlace = byPlace;
+        this.lastEdit = byPlace.values().stream()
+                .flatMap(marks -> marks.values().stream())
+                .reduce(0L, Math::max);
+    }
+
+    public static EditMarks in(Map<String, StoreRecord> records) {
+        StoreRecord entry = records.get(NAME);
+        return new EditMarks(
+                entry == null ? Map.of() : Map.copyOf(Maps.transformValues(entry.notes(), EditMarks::parse)));
+    }
+
+    private static Map<String, Long> parse(String note) {
+        return ImmutableMap.copyOf(
+                Maps.transformValues(Splitter.on(',').withKeyValueSeparator(':').split(note), Long::valueOf));
+    }
+
+    /** Returns the place of a topic, which stays the same under another application id. */
+    public static String placeOf(String applicationId, String topic) {
+        return topic.startsWith(applicationId + "-") ? StoreRecord.nameOfTopic(applicationId, topic) : "input " + topic;
+    }
+
+    /** Returns the number of the last edit; 0 if there was none. */
+    public long lastEdit() {
+        return lastEdit;
+    }
+
+    public boolean has(String place, Change change, long afterEdit) {
+        return has(place, change.name(), afterEdit);
+    }
+
+    private boolean has(String place, String mark, long afterEdit) {
+        return byPlace.getOrDefault(place, Map.of()).getOrDefault(mark, 0L) > afterEdit;
+    }
+
+    public Verdict about(String place, byte @Nullable [] key, long afterEdit) {
+        if (key == null || afterEdit >= lastEdit) {
+            return Verdict.UNTOUCHED;
+        }
+        if (has(place, exact(key), afterEdit)) {
+            return Verdict.REPLACED;
+        }
+        return has(place, similar(key), afterEdit) || has(place, Change.MORE_KEYS, afterEdit)
+                ? Verdict.DOUBTFUL
+                : Verdict.UNTOUCHED;
+    }
+
+    private static String exact(byte[] key) {
+        return Long.toUnsignedString(
+                Hashing.farmHashFingerprint64().hashBytes(key).asLong(), Character.MAX_RADIX);
+    }
+
+    /** The id of a key's schema can differ between a store and its input. */
+    private static String similar(byte[] key) {
+        return "~" + exact(RegistryPrefix.bodyOf(key));
+    }
+
+    /** Begins the edit of a savepoint. Its time keeps the numbers growing after a reset, which removes the marks. */
+    public Draft next(long createdMs) {
+        return new Draft(byPlace, Math.max(createdMs, lastEdit + 1));
+    }
+
+    /** Adds the marks of one edit. Confined to one thread. */
+    public static final class Draft {
+        private final Map<String, Map<String, Long>> byPlace = new HashMap<>();
+        private final long edit;
+
+        private Draft(Map<String, Map<String, Long>> earlier, long edit) {
+            earlier.forEach((place, marks) -> byPlace.put(place, new LinkedHashMap<>(marks)));
+            this.edit = edit;
+        }
+
+        /** Notes that a row was put, deleted or erased. */
+        public void replaced(String place, byte[] key, boolean mayHaveSchemaId) {
+            add(place, exact(key));
+            if (mayHaveSchemaId && RegistryPrefix.lengthIn(key) > 0) {
+                add(place, similar(key));
+            }
+        }
+
+        /** Notes that a row was transformed, which may have corrected it or only converted it. */
+        public void transformed(String place, byte[] key) {
+            add(place, similar(key));
+        }
+
+        public void changed(String place, Change change) {
+            add(place, change.name());
+        }
+
+        private void add(String place, String mark) {
+            Map<String, Long> marks = byPlace.computeIfAbsent(place, any -> new LinkedHashMap<>());
+            marks.remove(mark);
+            marks.put(mark, edit);
+            if (marks.size() > (place.equals(EVERYWHERE) ? MAX_ERASURE_MARKS : MAX_MARKS)) {
+                String oldest = Iterables.find(
+                        marks.keySet(),
+                        other -> !Enums.getIfPresent(Change.class, other).isPresent());
+                marks.merge(Change.MORE_KEYS.name(), Objects.requireNonNull(marks.remove(oldest)), Math::max);
+            }
+        }
+
+        /** Returns the entry; empty if there are no marks. */
+        public Optional<StoreRecord> toRecord() {
+            return byPlace.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(StoreRecord.ofNotes(
+                            Map.of(),
+                            Maps.transformValues(
+                                    byPlace,
+                                    marks -> Joiner.on(',')
+                                            .withKeyValueSeparator(':')
+                                            .join(marks))));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.streamwright.replay;
+
+import com.google.common.base.Splitter;
+import io.streamwright.change.command.History;
+import io.streamwright.change.replay.ReplayState;
+import io.streamwright.control.Builds;
+import io.streamwright.control.EditMarks;
+import io.streamwright.control.EditMarks.Verdict;
+import io.streamwright.control.Rewind;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Compares dead letters with the edits and rebuilds since their failures. The tasks check the edits of single rows. Immutable. */
+final class LaterChanges {
+    private final String applicationId;
+    private final History history;
+    private final EditMarks edits;
+    private final Builds builds;
+
+    LaterChanges(String applicationId, History history) {
+        Map<String, StoreRecord> stores = history.image().deployment().stores();
+        this.history = history;
+        this.applicationId = applicationId;
+        this.edits = EditMarks.in(stores);
+        this.builds = new Builds(stores);
+    }
+
+    /** Returns why an edit keeps a record from being queued. */
+    Optional<ReplayState> objectionTo(DeadLetter deadLetter, Supplier<Optional<LogRecord>> input) {
+        long lastEdit = deadLetter.lastEdit();
+        if (lastEdit >= edits.lastEdit()) {
+            return Optional.empty();
+        }
+        Verdict erasure = edits.about(
+                EditMarks.EVERYWHERE, input.get().map(LogRecord::key).orElse(null), lastEdit);
+        if (erasure == Verdict.REPLACED) {
+            return Optional.of(ReplayState.SUPERSEDED);
+        }
+        String place = deadLetter
+                .held()
+                .map(HeldRecord::store)
+                .orElseGet(() -> EditMarks.placeOf(
+                        applicationId, deadLetter.source().orElseThrow().topic()));
+        return erasure == Verdict.DOUBTFUL || edits.has(place, EditMarks.Change.CONVERTED, lastEdit)
+                ? Optional.of(ReplayState.UNORDERED)
+                : Optional.empty();
+    }
+
+    /** Returns the warnings about stores that may be wrong after a replay has taken a dead letter, or left it out. */
+    List<String> warningsAbout(DeadLetter deadLetter) {
+        return switch (deadLetter.status()) {
+            case REPLAYED, NOT_SKIPPED, OTHER_APPLICATION, VOID -> List.of();
+            case WAITING ->
+                Stream.concat(outdated(deadLetter, DeadLetterHeaders.OUTDATED), ofReplay(deadLetter).stream())
+                        .toList();
+            case NO_SOURCE, DERIVED, UNAVAILABLE, SUPERSEDED, UNORDERED ->
+                outdated(deadLetter, DeadLetterHeaders.OUTDATED, DeadLetterHeaders.AGGREGATIONS)
+                        .toList();
+        };
+    }
+
+    private Stream<String> outdated(DeadLetter deadLetter, String... lists) {
+        return Stream.of(lists)
+                .flatMap(list -> builds.unchangedIn(deadLetter.headers().text(list)).stream())
+                .map(
+                        store -> "store " + store
+                                + " may lack a skipped update of its table, which this replay does not repeat. Rename it to rebuild it");
+    }
+
+    private List<String> ofReplay(DeadLetter deadLetter) {
+        List<String> warnings = new ArrayList<>();
+        String stores = deadLetter.headers().text(DeadLetterHeaders.STATEFUL);
+        if (!stores.isEmpty()) {
+            warnings.add(
+                    "stores " + Splitter.on(',').splitToList(stores)
+                            + " get the replayed records after any newer records and edits."
+                            + " If their results depend on the order, as when the last value wins, restore a savepoint from before the failure instead");
+        }
+        if (deadLetter.mayHaveEffects()) {
+            builds.unchangedIn(deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS))
+                    .forEach(
+                            store -> warnings.add(
+                                    "store " + store
+                                            + " may get an update twice, because only its failing step was skipped. Rename it to rebuild it"));
+        }
+        String aggregations = deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS);
+        // The history notes a rescale like a reset that reads nothing again.
+        if (!aggregations.isEmpty()
+                && history.isUndone(
+                        deadLetter.origin(history).history(), rewind -> rewind.backTo() == Rewind.NO_ENTRY)) {
+            warnings.add(
+                    "stores " + Builds.namesIn(aggregations)
+                            + " get updates from before a reset or rescale. If a reset has emptied their tables, leave those out with --since, or rename the stores afterwards to rebuild them");
+        }
+        if (edits.has(EditMarks.EVERYWHERE, EditMarks.Change.TESTED, deadLetter.lastEdit())) {
+            warnings.add(
+                    "keys were erased with a deserializer since records of topic "
+                            + deadLetter.source().orElseThrow().topic()
+                            + " failed. A key that had no row then returns with its record, so leave such dead letters out, or erase it again");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,15 @@
+package io.streamwright.task.fault;
+
+import org.apache.kafka.common.header.Headers;
+
+/** Knows what the skip of a failure means for the stores behind it. Confined to the task's thread. */
+public interface SkipImpact {
+    /** For processors outside a task. */
+    SkipImpact NONE = (at, facts, headers) -> {};
+
+    /** Adds what a replay needs to know to the headers of a dead letter. */
+    void describe(FaultContext at, DeadLetterFacts facts, Headers headers);
+
+    /** Called for each skip, with whether it has left a dead letter of the built-in format. */
+    default void skipped(FaultContext at, DeadLetterFacts facts, boolean hasDeadLetter) {}
+}
