@@ -27,7 +27,7 @@ public final class SimulatedSavepoint {
         for (Map.Entry<String, StoreRecord> store :
                 savepoint.manifest.deployment().entrySet()) {
             String lines =
-                    new String(store.getValue().toBytes(), StandardCharsets.UTF_8).replaceAll("note.reads=.*\n", "");
+                    new String(store.getValue().toBytes(), StandardCharsets.UTF_8).replaceAll("note.needs=.*\n", "");
             manifest = manifest.with(store.getKey(), StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8)));
         }
         return new Savepoint(savepoint.directory(), manifest);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param uses by input and store
  */
 public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
-    private static final String NOTE = "reads";
+    private static final String NOTE = "needs";
 
     public static InputReaders of(Blueprint topology, TaskLayout layout, String applicationId) {
         var paths = new Paths(topology, layout, applicationId);
