@@ -74,6 +74,9 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     /** Returns the task's log, to which an {@link Undoable} operator adds its changes on the heap. */
     UndoLog undoLog();
 
+    /** Runs the {@code init} of a user's object. Returns the step that must precede each of its calls, so that a skip covers its fields. */
+    Runnable initUserCode(Object code, Runnable init);
+
     /**
      * Runs {@code work} with a buffered record as the current record, so that a drop is attributed to it.
      *

@@ -36,6 +36,7 @@ public final class Cursor implements CurrentRecord {
     private static final int RECORDS_PER_FRAME = 256;
 
     private final TaskId task;
+    private final UserFields userFields;
     private final UndoLog undo = new UndoLog();
 
     /**
@@ -51,6 +52,7 @@ public final class Cursor implements CurrentRecord {
 
     Cursor(TaskId task) {
         this.task = task;
+        this.userFields = new UserFields(task, undo);
     }
 
     /** Returns the task's spans; null if it is not traced. */
@@ -186,6 +188,10 @@ public final class Cursor implements CurrentRecord {
     @Override
     public UndoLog undoLog() {
         return undo;
+    }
+
+    UserFields userFields() {
+        return userFields;
     }
 
     @Override

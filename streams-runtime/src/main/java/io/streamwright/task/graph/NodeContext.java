@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.Maps;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
@@ -37,16 +38,19 @@ import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.UndoLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,7 @@ public final class NodeContext extends TaskWideContext
     private final int position;
 
     private final WorkHost host;
+    private final Set<String> timerStores = new HashSet<>();
     private final WorkUnits units;
 
     /** Whether held updates keep the bytes of their input, which is worth its memory only if a handler may use them. */
@@ -168,6 +173,7 @@ public final class NodeContext extends TaskWideContext
         requireTask("timer");
         var timers = new StoredTimers<>(this, store, host, Objects.requireNonNull(onTimer, "onTimer cannot be null"));
         host.run(timers);
+        timerStores.add(store.name());
         return timers;
     }
 
@@ -382,6 +388,27 @@ public final class NodeContext extends TaskWideContext
     @Override
     public UndoLog undoLog() {
         return task.cursor().undoLog();
+    }
+
+    @Override
+    public Runnable initUserCode(Object code, Runnable init) {
+        BooleanSupplier hasRead = watchStores(task.stores()::readsOf);
+        init.run();
+        return watchFields(code, hasRead.getAsBoolean());
+    }
+
+    Runnable watchFields(Object code, boolean mirrorsStores) {
+        return faults.skipsWholeRecords()
+                ? task.cursor().userFields().watch(node.name(), code, mirrorsStores)
+                : () -> {};
+    }
+
+    /** Returns a test of whether a counter of one of the node's stores has grown since now. The engine's reads of timers do not count. */
+    BooleanSupplier watchStores(ToLongFunction<String> counter) {
+        Map<String, Long> before = Maps.toMap(stores, counter::applyAsLong);
+        return () -> before.entrySet().stream()
+                .anyMatch(store -> !timerStores.contains(store.getKey())
+                        && counter.applyAsLong(store.getKey()) > store.getValue());
     }
 
     @Override

@@ -1,10 +1,11 @@
 package io.streamwright.task.graph;
 
 import com.google.common.primitives.Primitives;
+import io.streamwright.processor.ProcessorContext;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.store.TypedStore;
-import io.streamwright.topology.UndoLog;
+import io.streamwright.task.timer.StoredTimers;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The fields of a user's processor. The undo log covers them if each holds an immutable value, the context or a built-in store, since
+ * The fields of a user's processor or transformer. They can be restored if each holds an immutable value, the context or a built-in store, since
  * a record can then change them only by assignments. Static fields count too, because {@code init} may rebuild them.
  */
 final class ProcessorFields {
@@ -32,9 +33,9 @@ final class ProcessorFields {
 
     private final Object processor;
 
-    private final List<Field> values = new ArrayList<>();
+    private final List<Field> assignable = new ArrayList<>();
 
-    /** The fields that held the context or a store after {@code init}. */
+    /** Those that held the context or a store after {@code init}. */
     private final List<Field> references = new ArrayList<>();
 
     private final Optional<String> uncovered;
@@ -56,7 +57,12 @@ final class ProcessorFields {
                     if (isShared(field) || !field.trySetAccessible() || !(isValue || belongsToTask(get(field)))) {
                         return Optional.of("field " + type.getName() + "." + field.getName());
                     }
-                    (isValue ? values : references).add(field);
+                    if (!isFinal(field)) {
+                        assignable.add(field);
+                        if (!isValue) {
+                            references.add(field);
+                        }
+                    }
                 }
             }
             return Optional.empty();
@@ -65,30 +71,29 @@ final class ProcessorFields {
         }
     }
 
-    /** Names a field that the undo log does not cover, if there is one. */
+    /** Names a field that cannot be restored, if there is one. */
     Optional<String> uncovered() {
         return uncovered;
     }
 
-    /** Returns whether the fields can hold anything of a record. */
-    boolean mayChange() {
-        return uncovered.isPresent() || !values.isEmpty();
-    }
-
-    /** Adds the steps that undo what the next record assigns. */
-    void saveTo(UndoLog undo) {
-        for (Field field : values) {
-            Object value = get(field);
-            undo.add(() -> set(field, value));
+    /** Returns the step that undoes all further assignments; null if a field holds an object that may change itself. */
+    @Nullable
+    Runnable save() {
+        if (uncovered.isPresent()) {
+            return null;
         }
         for (Field field : references) {
-            Object value = get(field);
-            if (!belongsToTask(value)) {
-                undo.giveUp();
-            } else if (!isFinal(field)) {
-                undo.add(() -> set(field, value));
+            if (!belongsToTask(get(field))) {
+                return null;
             }
         }
+        List<@Nullable Object> values = new ArrayList<>(assignable.size());
+        assignable.forEach(field -> values.add(get(field)));
+        return () -> {
+            for (int index = 0; index < values.size(); index++) {
+                set(assignable.get(index), values.get(index));
+            }
+        };
     }
 
     private static boolean isImmutable(Class<?> type) {
@@ -117,7 +122,10 @@ final class ProcessorFields {
     }
 
     private static boolean belongsToTask(@Nullable Object value) {
-        return value instanceof TaskWideContext || value instanceof TypedStore<?, ?>;
+        return value instanceof TaskWideContext
+                || value instanceof ProcessorContext
+                || value instanceof TypedStore<?, ?>
+                || value instanceof StoredTimers<?, ?>;
     }
 
     private @Nullable Object get(Field field) {

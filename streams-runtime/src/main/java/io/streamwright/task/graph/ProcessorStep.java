@@ -22,11 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
@@ -35,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 final class ProcessorStep extends GraphNode {
-    private static final Logger LOG = LoggerFactory.getLogger(ProcessorStep.class);
 
     private final ProcessorNode definition;
     private final NodeContext context;
@@ -54,13 +51,11 @@ final class ProcessorStep extends GraphNode {
     /** Whether a user's processor may keep a record that it does not reject itself, and a skip must undo that. */
     private boolean keepsAcceptedRecords;
 
-    /** Whether the undo log covers all that the processor keeps of a record. */
+    /** Whether the undo log covers all that the processor keeps of a record outside its fields. */
     private boolean isUndoable;
 
-    /** The fields of a user's processor, if a skip must undo them and {@code init} does not rebuild them. */
-    private @Nullable ProcessorFields fields;
-
-    private boolean hasWarnedOfFields;
+    /** Saves the fields of a user's processor, if a skip must undo them. */
+    private @Nullable Runnable saveFields;
 
     /** The running processor, if it emits at commits. */
     private @Nullable EmitOnCommit holder;
@@ -129,8 +124,8 @@ final class ProcessorStep extends GraphNode {
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
         }
         running = created;
-        long scansBefore = count(task.stores()::scansOf);
-        long readsBefore = count(task.stores()::readsOf);
+        BooleanSupplier hasScanned = context.watchStores(task.stores()::scansOf);
+        BooleanSupplier hasRead = context.watchStores(task.stores()::readsOf);
         try {
             created.init(context);
         } catch (Throwable e) {
@@ -143,29 +138,20 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
-        if (count(task.stores()::scansOf) > scansBefore) {
+        if (hasScanned.getAsBoolean()) {
             task.punctuations().expectRebuildBy(this);
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         keepsAcceptedRecords = faults.skipsWholeRecords() && !(instance instanceof Undoable) && !time().isBuiltIn();
-        // What init has read is kept somewhere, perhaps in another class, and a rewind rebuilds it.
-        boolean mirrorsStores = keepsAcceptedRecords && count(task.stores()::readsOf) > readsBefore;
-        fields = keepsAcceptedRecords && !mirrorsStores ? new ProcessorFields(instance) : null;
+        saveFields = keepsAcceptedRecords ? context.watchFields(instance, hasRead.getAsBoolean()) : null;
         isUndoable = instance instanceof Undoable operator
                 ? operator.isUndoable()
-                : fields != null
-                        && fields.uncovered().isEmpty()
-                        && !context.host().hasWork();
+                : keepsAcceptedRecords && !context.host().hasWork();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
-        hasUnseenWrites = mirrorsStores
-                || (emitsOnCommit && !time().isBuiltIn())
-                || stores().stream().anyMatch(task.stores()::isCustom);
+        hasUnseenWrites =
+                (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
         task.cursor().moveTo(null);
-    }
-
-    private long count(ToLongFunction<String> ofStore) {
-        return stores().stream().mapToLong(ofStore).sum();
     }
 
     private Object newInstance(Supplier<?> supplier) {
@@ -184,7 +170,7 @@ final class ProcessorStep extends GraphNode {
             context.noteEffect();
         }
         prepareUndo(undo);
-        long effectsBefore = task.cursor().effects();
+
         try {
             current.process(record);
             if (holdsRecords || keepsAcceptedRecords) {
@@ -201,35 +187,10 @@ final class ProcessorStep extends GraphNode {
             }
             boolean isWrapped =
                     e instanceof ClassCastException && !followsSource && Dialect.CURRENT.wrapsLikeKafkaStreams();
-            reject(record, isWrapped ? new StreamsException(e) : e, effectsBefore);
+            faults.unprocessed(task.faultContext(this), record, isWrapped ? new StreamsException(e) : e);
             // The exception may have come from a descendant, so move the cursor back to this node.
             task.cursor().moveTo(this);
             task.cursor().timestamp(record.timestamp());
-        }
-    }
-
-    /**
-     * Asks the handler about the processor's own failure. That alone causes no rewind, which would cost each validating processor what
-     * committed records have left in its fields. So the user must know if the undo log does not cover those.
-     */
-    private void reject(Record<?, ?> record, Exception failure, long effectsBefore) {
-        try {
-            faults.unprocessed(task.faultContext(this), record, failure);
-        } catch (RecordSkippedException skipped) {
-            if (fields != null
-                    && fields.mayChange()
-                    && !undo.isRecording()
-                    && task.cursor().effects() == effectsBefore
-                    && !hasWarnedOfFields) {
-                hasWarnedOfFields = true;
-                LOG.warn(
-                        "processor {} of task {} has rejected a record, and the skip may not undo what it has changed in its {}."
-                                + " Validate records before changing fields, or keep that state in a store (logged once)",
-                        name(),
-                        task.environment().taskId(),
-                        fields.uncovered().orElse("fields"));
-            }
-            throw skipped;
         }
     }
 
@@ -237,8 +198,9 @@ final class ProcessorStep extends GraphNode {
     void prepareUndo(UndoLog log) {
         if (!isUndoable) {
             log.giveUp();
-        } else if (fields != null && log.isRecording()) {
-            fields.saveTo(log);
+        }
+        if (saveFields != null) {
+            saveFields.run();
         }
     }
 
@@ -291,7 +253,7 @@ final class ProcessorStep extends GraphNode {
         var closing = running;
         running = null;
         holder = null;
-        fields = null;
+        saveFields = null;
         decorated.clear();
         if (closing != null) {
             context.close(closing::close);

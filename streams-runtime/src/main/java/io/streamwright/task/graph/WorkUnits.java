@@ -59,6 +59,8 @@ public final class WorkUnits {
             Runnable work) {
         boolean isWhole = wantsWhole && task.punctuations().wouldSurviveRewind();
         long effectsBefore = task.cursor().effects();
+        UserFields fields = task.cursor().userFields();
+        int fieldsMark = isWhole ? fields.unitStarted() : 0;
         if (isWhole) {
             task.clocks().mark();
             task.time().markClosings();
@@ -72,6 +74,7 @@ public final class WorkUnits {
             boolean hasEffects = task.cursor().effects() != effectsBefore;
             if (isWhole) {
                 undo(id, skips, earlier, hasEffects);
+                fields.restore(fieldsMark);
             } else if (wantsWhole) {
                 warnOfPunctuations();
             }
@@ -80,6 +83,9 @@ public final class WorkUnits {
             return !isWhole;
         } finally {
             task.cursor().undoLog().giveUp();
+            if (isWhole) {
+                fields.unitEnded(fieldsMark);
+            }
         }
     }
 

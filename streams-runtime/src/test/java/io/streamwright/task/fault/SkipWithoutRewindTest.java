@@ -13,14 +13,17 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.Timers;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.Stores;
+import io.streamwright.state.TimerStore;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.LongRuns;
@@ -38,10 +41,12 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A record that is undone within its transaction leaves no trace, and no other record runs again. */
 final class SkipWithoutRewindTest {
     private static final String COMMIT = "commit";
+    private static final TimerStore<String, String> TIMERS = new TimerStore<>("due", Serdes.String(), Serdes.String());
 
     enum Work {
         COPY,
@@ -211,9 +216,35 @@ final class SkipWithoutRewindTest {
     }
 
     @Test
-    void processorChangesItsMirrorAndThenThrows_rewindRebuildsIt() {
-        assertThat(warningsOfRejecting(MirrorsFirst::new, "k=1", "k=12", "k=123"))
+    void processorChangesACopyInAnotherClassAndThenThrows_warns() {
+        assertThat(warningsOfRejecting(MirrorsFirst::new, "k=1", "k=1bad2", "k=1bad2bad3"))
+                .singleElement()
+                .asString()
+                .contains("read from its stores");
+    }
+
+    @Test
+    void processorReadsARowInInitAndThrows_keepsItsCommittedRecords() {
+        assertThat(warningsOfRejecting(ReadsASetting::new, "k=[1]", "k=[1, 2]", "k=[1, 2, 3]"))
+                .hasSize(1);
+    }
+
+    @Test
+    void timerAssignsAFieldAndThenThrows_skipUndoesIt() {
+        assertThat(warningsOfRejecting(AssignsInATimer::new, "k=1", "k=12", "k=123"))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transformerCountsARowThatFails_skipUndoesItsCount(boolean failsLater) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>table("in")
+                .transformValues(() -> new NumbersRows(!failsLater))
+                .toStream()
+                .peek((key, value) -> failIf(key.equals("x")))
+                .to("out");
+        assertThat(warningsOfRejecting(builder, "k=1", "k=2", "k=3")).isEmpty();
     }
 
     @Test
@@ -230,8 +261,15 @@ final class SkipWithoutRewindTest {
         var builder = new StreamsBuilder();
         builder.addStateStore(
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("rows"), Serdes.String(), Serdes.String()));
-        builder.<String, String>stream("in").process(processor, "rows").to("out");
-        return Warnings.of("io.streamwright.task.graph.ProcessorStep", () -> {
+        builder.addStateStore(TIMERS.builder());
+        builder.<String, String>stream("in")
+                .process(processor, "rows", TIMERS.name())
+                .to("out");
+        return warningsOfRejecting(builder, output);
+    }
+
+    private static List<String> warningsOfRejecting(StreamsBuilder builder, String... output) {
+        return Warnings.of("io.streamwright.task.graph.UserFields", () -> {
             try (var app = new SkippingApp(builder, "record")) {
                 app.pipe("k=1", "x=bad", "k=2", "x=bad", "k=3");
                 assertThat(app.read("out")).containsExactly(output);
@@ -317,7 +355,58 @@ final class SkipWithoutRewindTest {
         }
     }
 
-    private static final class ValidatesFirst extends ContextualProcessor<String, String, String, String> {
+    private static final class AssignsInATimer extends ContextualProcessor<String, String, String, String> {
+        private Timers<String, String> timers;
+        private String all = "";
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            timers = context.timers(TIMERS, timer -> {
+                all += timer.payload();
+                failIf(timer.payload().equals("bad"));
+                context.forward(new Record<>(timer.key(), all, 0));
+            });
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            timers.setInWallClockTime(record.key(), "now", 0, record.value());
+        }
+    }
+
+    private static final class NumbersRows implements ValueTransformerWithKey<String, String, String> {
+        private final boolean validates;
+        private int count;
+
+        NumbersRows(boolean validates) {
+            this.validates = validates;
+        }
+
+        @Override
+        public void init(io.streamwright.processor.ProcessorContext context) {}
+
+        @Override
+        public String transform(String key, String value) {
+            count++;
+            failIf(validates && value.equals("bad"));
+            return String.valueOf(count);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static final class ReadsASetting extends ValidatesFirst {
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            assertThat(context.<KeyValueStore<String, String>>getStateStore("rows")
+                            .get("setting"))
+                    .isNull();
+        }
+    }
+
+    private static class ValidatesFirst extends ContextualProcessor<String, String, String, String> {
         private final List<String> seen = new ArrayList<>();
 
         @Override

@@ -84,7 +84,7 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
         ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer =
                 requireNonNull(supplier.get(), "transformer of a supplier");
         TransformerContext view = new TransformerContext(context);
-        transformer.init(view);
+        view.init(transformer);
 
         if (repeats != null) {
             repeats.expectRepeats();

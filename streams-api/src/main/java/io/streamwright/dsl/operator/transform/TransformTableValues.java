@@ -63,7 +63,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     public void init(ProcessorContext<K, Change<VOut>> context) {
         super.init(context);
         view = new TransformerContext(context);
-        transformer.init(view);
+        view.init(transformer);
         repeats = table == null ? rows.callsIn(context) : null;
         if (repeats != null) {
             repeats.clear();

@@ -33,8 +33,14 @@ public final class TransformerContext implements ProcessorContext {
     private final ProcessingContext processor;
     private CurrentRecord currentRecord = CurrentRecord.withoutRecord(0);
 
+    private Runnable saveFields = () -> {};
+
     TransformerContext(ProcessingContext processor) {
         this.processor = processor;
+    }
+
+    void init(ValueTransformerWithKey<?, ?, ?> transformer) {
+        saveFields = OperatorNotes.of(processor).initUserCode(transformer, () -> transformer.init(this));
     }
 
     /**
@@ -55,6 +61,7 @@ public final class TransformerContext implements ProcessorContext {
             K key,
             @Nullable V value) {
         OperatorNotes.of(processor).undoLog().giveUp(); // its fields may change, also in the lookup of a join
+        saveFields.run();
         CurrentRecord before = currentRecord;
         currentRecord = work;
         try {
