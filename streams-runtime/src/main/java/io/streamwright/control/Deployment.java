@@ -56,6 +56,22 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return all(Entry.Topics.class).findAny().map(Entry.Topics::topics);
     }
 
+    /** Returns the outputs of tables; empty if an earlier release has run last. */
+    public Optional<Map<String, TableOutput>> outputs() {
+        return all(Entry.Outputs.class).findAny().map(Entry.Outputs::all);
+    }
+
+    public Entry.Corrections corrections() {
+        return all(Entry.Corrections.class).findAny().orElse(Entry.Corrections.NONE);
+    }
+
+    /** Returns the names of the outputs of tables. Without their descriptions, any output of a store may be one. */
+    public Set<String> outputNames() {
+        return outputs()
+                .map(Map::keySet)
+                .orElseGet(() -> RecordedTopics.derivedFrom(stores.values()).outputs());
+    }
+
     public Optional<RepairMark> mark() {
         return all(Entry.Mark.class).findAny().map(Entry.Mark::mark);
     }
@@ -89,6 +105,14 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
 
     public Deployment withoutFill() {
         return with(List.of(new Entry.Removal(RecordedFill.NAME)));
+    }
+
+    public Deployment withOutputs(Map<String, TableOutput> outputs) {
+        return with(List.of(new Entry.Outputs(outputs)));
+    }
+
+    public Deployment withCorrections(Entry.Corrections next) {
+        return with(List.of(next.equals(Entry.Corrections.NONE) ? new Entry.Removal(next.key()) : next));
     }
 
     public Deployment withTopics(RecordedTopics topics) {

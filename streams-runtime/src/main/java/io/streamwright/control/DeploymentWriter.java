@@ -49,18 +49,24 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     /**
-     * Writes a change that was decided before fencing. If it concerns the fill, the stores must still be as they were then, since tasks
-     * may already follow another instance's fill.
+     * Writes a change that was decided before fencing. If it concerns the fill or the corrections, the record must be as it was then, since tasks
+     * may already follow another instance's decision.
      */
     public void replace(Deployment before, Deployment after) {
         commit(() -> {
-            if (!before.fill().equals(after.fill())
-                    && (topic.hasOpenTransaction()
-                            || !topic.read().deployment().stores().equals(before.stores()))) {
+            boolean concernsTasks =
+                    !before.fill().equals(after.fill()) || !before.corrections().equals(after.corrections());
+            if (concernsTasks && (topic.hasOpenTransaction() || hasChangedSince(before))) {
                 throw new TimeoutException("another instance or a command is changing topic " + topic.name());
             }
             return before.changesTo(after);
         });
+    }
+
+    private boolean hasChangedSince(Deployment before) {
+        Deployment present = topic.read().deployment();
+        return !present.stores().equals(before.stores())
+                || !present.corrections().equals(before.corrections());
     }
 
     /** Ends the last transaction of an instance if it is open, so that a change is not based on an outdated record. */

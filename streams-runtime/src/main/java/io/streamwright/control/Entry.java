@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.ImmutableTable;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.loop.Nonces;
 import java.net.URLDecoder;
@@ -63,6 +66,8 @@ public sealed interface Entry {
         String content = value.substring(ORPHAN.length());
         return switch (key) {
             case Keys.TOPICS -> new Topics(RecordedTopics.parse(content), value);
+            case Keys.OUTPUTS -> content.startsWith(Outputs.FIRST) ? Outputs.parse(content) : blank;
+            case Keys.CORRECTIONS -> content.startsWith(Corrections.FIRST) ? Corrections.parse(content) : blank;
             case Keys.MARK -> RepairMark.parse(content).<Entry>map(Mark::new).orElse(blank);
             case Keys.LEDGER ->
                 new FormerLedger(Optional.of(content).filter(id -> !id.equals(FormerLedger.SUPERSEDED)));
@@ -110,6 +115,93 @@ public sealed interface Entry {
         @Override
         public String key() {
             return Keys.TOPICS;
+        }
+    }
+
+    /** Describes the outputs of tables, by their names. */
+    record Outputs(Map<String, TableOutput> all) implements Entry {
+        private static final String FIRST = "table.outputs=true";
+        private static final String LINE = "\noutput.";
+
+        public Outputs {
+            all = ImmutableSortedMap.copyOf(all);
+        }
+
+        @Override
+        public String key() {
+            return Keys.OUTPUTS;
+        }
+
+        @Override
+        public String value() {
+            var text = new StringBuilder(ORPHAN + FIRST);
+            all.forEach(
+                    (name, output) -> text.append(LINE).append(name).append('=').append(output.toLine()));
+            return text.toString();
+        }
+
+        private static Outputs parse(String content) {
+            return new Outputs(
+                    Maps.transformValues(Fields.named(content.substring(FIRST.length()), LINE), TableOutput::parse));
+        }
+    }
+
+    /**
+     * Lists the corrections that some task has not sent yet.
+     *
+     * @param id names the list in the tasks' progress, so they start over with another one
+     * @param savepoint during a restore, a fingerprint of the savepoint whose differences are in the list; otherwise empty
+     * @param uncorrected the outputs of which that restore has warned
+     */
+    record Corrections(long id, List<Correction> all, String savepoint, Set<String> uncorrected) implements Entry {
+        public static final Corrections NONE = new Corrections(0, List.of(), "", Set.of());
+
+        private static final String FIRST = "correction.list=";
+        private static final String LINE = "\ncorrection.";
+
+        public Corrections {
+            all = List.copyOf(all);
+            uncorrected = ImmutableSortedSet.copyOf(uncorrected);
+        }
+
+        /** Returns a list that no task has begun. */
+        public static Corrections of(List<Correction> all) {
+            return all.isEmpty() ? NONE : new Corrections(Nonces.next() >>> 1, all, "", Set.of());
+        }
+
+        public boolean isEmpty() {
+            return all.isEmpty();
+        }
+
+        public Set<String> outputs() {
+            return all.stream().flatMap(one -> one.outputs().stream()).collect(ImmutableSet.toImmutableSet());
+        }
+
+        @Override
+        public String key() {
+            return Keys.CORRECTIONS;
+        }
+
+        @Override
+        public String value() {
+            var text = new StringBuilder(ORPHAN + FIRST + Fields.join(id, savepoint, String.join(",", uncorrected)));
+            for (int index = 0; index < all.size(); index++) {
+                text.append(LINE)
+                        .append(index)
+                        .append('=')
+                        .append(all.get(index).toLine());
+            }
+            return text.toString();
+        }
+
+        private static Corrections parse(String content) {
+            List<Fields> lines = List.copyOf(Fields.named(content, LINE).values());
+            Fields first = lines.get(0);
+            return new Corrections(
+                    first.number(0),
+                    lines.stream().skip(1).map(Correction::parse).toList(),
+                    first.text(1),
+                    Set.copyOf(first.list(2)));
         }
     }
 

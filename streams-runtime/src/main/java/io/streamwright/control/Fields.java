@@ -4,8 +4,10 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Preconditions;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -14,6 +16,16 @@ import org.apache.kafka.common.TopicPartition;
 record Fields(List<String> all) {
     static Fields of(String line) {
         return new Fields(Splitter.on(' ').splitToList(line));
+    }
+
+    /** Reads lines of {@code name=fields}, in their order. */
+    static Map<String, Fields> named(String text, String separator) {
+        return Maps.transformValues(
+                Splitter.on(separator)
+                        .omitEmptyStrings()
+                        .withKeyValueSeparator('=')
+                        .split(text),
+                Fields::of);
     }
 
     static String join(Object... fields) {

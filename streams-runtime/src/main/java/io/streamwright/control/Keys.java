@@ -5,6 +5,8 @@ final class Keys {
     static final String TOPICS = "application topics";
     static final String MARK = "application mark";
     static final String LEDGER = "application ledger";
+    static final String OUTPUTS = "application outputs";
+    static final String CORRECTIONS = "application corrections";
     static final String ID_PREFIX = "id of ";
     static final String HISTORY_PREFIX = "application history ";
     static final String WITNESS = HISTORY_PREFIX + "witness";
@@ -28,7 +30,7 @@ final class Keys {
 
     static Section sectionOf(String key) {
         return switch (key) {
-            case TOPICS, MARK, LEDGER -> Section.APPLICATION;
+            case TOPICS, MARK, LEDGER, OUTPUTS, CORRECTIONS -> Section.APPLICATION;
             case WITNESS, PAUSE, DRAIN, ROLE -> Section.REQUESTS;
             default -> {
                 if (key.startsWith(HISTORY_PREFIX)) {

@@ -22,6 +22,7 @@ import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.GroupMembership;
@@ -150,7 +151,8 @@ final class Reset {
                         0),
                 inputs,
                 options.internalTopics().isPresent() ? inventory.inputOffsets() : inventory.inputOffsetsWithoutTime(),
-                kept);
+                kept,
+                Entry.Corrections.NONE);
         try (TransactionalWriter writer = repair.commitMark(first)) {
             repair.delete(writer, membership, plan.deletedTopics());
             if (!kept.isEmpty()) {
@@ -270,6 +272,13 @@ final class Reset {
                 .forEach(sink -> notes.add("what sink " + sink + " has written stays, and the next start is refused so"
                         + " that nothing is applied twice. Remove it, then start once with "
                         + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + "=" + sink));
+        inventory
+                .deployment()
+                .outputNames()
+                .forEach(
+                        output -> notes.add(
+                                "output " + output
+                                        + " is not corrected: it keeps the rows that the remaining input does not give again, and may miss their deletions. Empty it, or use a new topic"));
         new StateDirectory(state)
                 .foreignEntries()
                 .forEach(entry -> notes.add(entry + " stays: the application did not create it"));

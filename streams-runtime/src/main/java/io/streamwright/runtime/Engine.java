@@ -163,6 +163,7 @@ final class Engine {
 
     private void connectSources(TaskAccess task) {
         definitions.fills().connect(task);
+        definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);
     }
 

@@ -127,7 +127,12 @@ final class InstanceStart {
         services.localTasks().partitioner(partitioner);
 
         var definitions = new TaskDefinitions(
-                services, log, deployment.keyWatches(), deployment.fills(), deployment.editedStores());
+                services,
+                log,
+                deployment.keyWatches(),
+                deployment.fills(),
+                task -> deployment.corrections().connect(task, threads.background()),
+                deployment.editedStores());
 
         return new Verified(layout, shadow, deployment, definitions);
     }

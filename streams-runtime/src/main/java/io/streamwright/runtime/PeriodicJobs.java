@@ -63,6 +63,12 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
     private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd) {
         parts.verified().deployment().readings().poll();
         fillEnd.poll(threads.background());
+        parts.verified()
+                .deployment()
+                .corrections()
+                .poll(
+                        threads.background(),
+                        services().settings().workers().errors().jitter());
         parts.pollReplays();
         diskSpace.checkBlockedWrites();
         parts.workers().isolateSlowTasks(threads.background());

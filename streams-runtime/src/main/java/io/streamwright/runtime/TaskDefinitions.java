@@ -20,6 +20,7 @@ import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
+import io.streamwright.task.TaskAccess;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -45,13 +47,14 @@ final class TaskDefinitions {
     private final Blueprint topology;
     private final RuntimeSettings settings;
     private final Fills fills;
+    private final Consumer<TaskAccess> corrections;
     private final OffsetHistory offsetHistory;
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
     private final Set<String> editedStores;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of(), new Fills(services.topology()), Set.of());
+        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of());
     }
 
     TaskDefinitions(
@@ -59,9 +62,11 @@ final class TaskDefinitions {
             LogClient log,
             Map<String, KeyWatch> keyWatches,
             Fills fills,
+            Consumer<TaskAccess> corrections,
             Set<String> editedStores) {
         this.editedStores = editedStores;
         this.fills = fills;
+        this.corrections = corrections;
         this.keyWatches = keyWatches;
         this.services = services;
         this.log = log;
@@ -122,6 +127,10 @@ final class TaskDefinitions {
 
     Fills fills() {
         return fills;
+    }
+
+    void connectCorrections(TaskAccess task) {
+        corrections.accept(task);
     }
 
     OffsetHistory offsetHistory() {

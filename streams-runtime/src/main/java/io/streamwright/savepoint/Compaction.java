@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -60,12 +61,26 @@ final class Compaction {
 
     /** Returns files whose records have a key, and its index as their offset. */
     private static List<RecordFile> spreadKeys(RecordFile file, DraftDirectory draft) {
-        var heapBytes = new AtomicLong(file.records() * ENTRY_BYTES);
-        file.forEach(draft.path(), record -> heapBytes.addAndGet(keyOf(record).length));
-        List<RecordFile.Writer> buckets = Stream.generate(draft::newFile)
-                .limit(1 + heapBytes.get() / BUCKET_BYTES)
-                .toList();
+        var keyBytes = new AtomicLong();
+        file.forEach(draft.path(), record -> keyBytes.addAndGet(keyOf(record).length));
         var count = new AtomicLong();
+        return spread(
+                file,
+                keyBytes.get(),
+                draft,
+                record -> new LogRecord(count.getAndIncrement(), 0, record.key(), null, LogRecord.NO_HEADERS));
+    }
+
+    /**
+     * Divides records by their keys into files that each fit into memory, and keeps their order.
+     *
+     * @param keptBytes the total size of what {@code kept} returns
+     */
+    static List<RecordFile> spread(
+            RecordFile file, long keptBytes, DraftDirectory draft, UnaryOperator<LogRecord> kept) {
+        List<RecordFile.Writer> buckets = Stream.generate(draft::newFile)
+                .limit(1 + (keptBytes + file.records() * ENTRY_BYTES) / BUCKET_BYTES)
+                .toList();
         file.forEach(
                 draft.path(),
                 record -> buckets.get(Math.floorMod(
@@ -73,7 +88,7 @@ final class Compaction {
                                         .hashBytes(keyOf(record))
                                         .asInt(),
                                 buckets.size()))
-                        .add(new LogRecord(count.getAndIncrement(), 0, record.key(), null, LogRecord.NO_HEADERS)));
+                        .add(kept.apply(record)));
         return buckets.stream().map(RecordFile.Writer::finish).toList();
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ record Restore(
         RestorePlan plan,
         StoppedApplication target,
         RestoredTopics created,
+        RestoredOutputs outputs,
         Consumer<String> progress) {
     private static final long TRANSACTION_BYTES = 8 << 20;
     private static final int RECORD_OVERHEAD_BYTES = 64;
@@ -63,13 +66,16 @@ record Restore(
         created.tryIntermediateTopics();
 
         created.inputs.forEach(topics::create);
+        Entry.Corrections corrections =
+                outputs.write((notes, count, partition) -> copyOrAbort(notes, count, partition, first));
         repair.begin(
                 first,
                 membership,
                 new RepairMark(command, manifest.createdMs()),
                 plan.inputs,
                 present.isEmpty() ? offsets : present,
-                plan.newNames.values());
+                plan.newNames.values(),
+                corrections);
         if (repair.hasHistory()
                 && command == RepairMark.Command.RESCALE
                 && plan.inventory.mark().isEmpty()) {
@@ -91,7 +97,20 @@ record Restore(
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
 
-            repair.finish(writer, membership, rewind, deployment(), offsets);
+            repair.finish(writer, membership, rewind, outputs.addTo(deployment()), offsets);
+        }
+    }
+
+    /** The restore goes on with the same writer if these records are refused. */
+    private long copyOrAbort(
+            Consumer<Consumer<LogRecord>> records, long count, TopicPartition partition, TransactionalWriter writer) {
+        try {
+            return copy(records, count, partition, LogRecord::headers, writer);
+        } catch (KafkaException failure) {
+            if (RestoredOutputs.isRefusal(failure)) {
+                writer.abort().join();
+            }
+            throw failure;
         }
     }
 

@@ -124,6 +124,10 @@ final class RestorePlan {
         return newNames.getOrDefault(savedTopic, shadow.copies.getOrDefault(savedTopic, savedTopic));
     }
 
+    boolean isDryRun() {
+        return options.isDryRun;
+    }
+
     boolean isSameLog() {
         return isSameLog;
     }

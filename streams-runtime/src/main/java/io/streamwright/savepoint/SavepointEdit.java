@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A changed copy of a savepoint. It appears in its directory with {@link #commit}; closing it before is a dry run.
  *
- * <p>Each call rewrites the whole store, so put many rows with {@link #putAll}. By default a change emits no record, and
+ * <p>Each call rewrites the whole store, so put many rows with {@link #putAll}. By default a change reaches only its table's own outputs, and
  * operators downstream keep what they have derived; see {@link #forwarding}. After an exception, the edit can only be closed.
  *
  * <p>Confined to one thread.

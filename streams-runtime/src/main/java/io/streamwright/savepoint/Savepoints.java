@@ -137,7 +137,8 @@ public final class Savepoints {
         if (isMissing || options.isDryRun) {
             // An empty log stands in for a missing one, so that a refusal leaves no directory behind.
             try (StoppedApplication target = open(isMissing ? "memory:instead of " + address : address)) {
-                List<String> changes = restore(identified(savepoint, target), options, target, Changes.NONE);
+                List<String> changes = restore(
+                        identified(savepoint, target), options, target, RepairMark.Command.RESTORE, Changes.NONE);
                 if (options.isDryRun) {
                     return changes;
                 }
@@ -153,6 +154,7 @@ public final class Savepoints {
                     identified(savepoint, target),
                     options,
                     target,
+                    RepairMark.Command.RESTORE,
                     (restore, beforeGrowth) ->
                             restore.run(writer, membership, RepairMark.Command.RESTORE, beforeGrowth));
         }
@@ -179,11 +181,15 @@ public final class Savepoints {
 
     /** Makes all checks, and then the changes. */
     private List<String> restore(
-            Savepoint savepoint, RestoreOptions options, StoppedApplication target, Changes changes) {
+            Savepoint savepoint,
+            RestoreOptions options,
+            StoppedApplication target,
+            RepairMark.Command command,
+            Changes changes) {
         Optional<RescaleCheck> check =
                 options.rescaling.flatMap(rescaling -> check(savepoint.manifest, rescaling, target));
         if (check.isEmpty()) {
-            return apply(savepoint, options, target, restore -> changes.make(restore, () -> {}));
+            return apply(savepoint, options, target, command, restore -> changes.make(restore, () -> {}));
         }
         try (var draft = new DraftDirectory(
                 savepoint.directory().toAbsolutePath().normalize().resolveSibling(target.id() + "-divided"))) {
@@ -193,6 +199,7 @@ public final class Savepoints {
                     new Savepoint(draft.path(), divided),
                     options,
                     target,
+                    command,
                     restore -> changes.make(restore, check.get()::run));
             check.get().misplacedInput().forEach(problem -> warnings.add("a producer is running, and " + problem));
             return Stream.concat(lines.stream(), warnings.stream().map(warning -> "WARNING: " + warning))
@@ -211,11 +218,20 @@ public final class Savepoints {
     }
 
     private List<String> apply(
-            Savepoint savepoint, RestoreOptions options, StoppedApplication target, Consumer<Restore> action) {
+            Savepoint savepoint,
+            RestoreOptions options,
+            StoppedApplication target,
+            RepairMark.Command command,
+            Consumer<Restore> action) {
         var plan = new RestorePlan(savepoint, target, options, settings);
         var created = new RestoredTopics(savepoint, plan, settings);
-        action.accept(new Restore(savepoint.directory(), plan.manifest, plan, target, created, progress));
-        return Stream.concat(plan.lines.stream(), created.lines.stream()).toList();
+        try (var outputs = new RestoredOutputs(savepoint, plan)) {
+            outputs.compare(command, progress);
+            action.accept(new Restore(savepoint.directory(), plan.manifest, plan, target, created, outputs, progress));
+            return Stream.of(plan.lines, created.lines, outputs.lines())
+                    .flatMap(List::stream)
+                    .toList();
+        }
     }
 
     /**
@@ -249,7 +265,7 @@ public final class Savepoints {
                                 restore.run(writer, membership, RepairMark.Command.RESCALE, beforeGrowth);
                 Optional<Savepoint> interrupted = saved.ofInterruptedRescale(target.unfinished());
                 if (interrupted.isPresent()) {
-                    return restore(interrupted.get(), options, target, changes);
+                    return restore(interrupted.get(), options, target, RepairMark.Command.RESCALE, changes);
                 }
                 Inventory inventory = Capture.prepare(new Preflight(target, options.accepted, SavepointException::new));
                 // What the restore would find only after the state has been copied.
@@ -267,6 +283,7 @@ public final class Savepoints {
                             new Savepoint(draft.path(), manifest),
                             options,
                             target,
+                            RepairMark.Command.RESCALE,
                             isDryRun
                                     ? changes
                                     : (restore, beforeGrowth) -> {

@@ -134,4 +134,8 @@ final class ShadowRestore {
                 .appendTo(writer, names, Clock.system().nowMs());
         StoppedApplication.commit(writer);
     }
+
+    boolean isShadow() {
+        return isShadow;
+    }
 }

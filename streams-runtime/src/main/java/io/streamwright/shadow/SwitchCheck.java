@@ -131,7 +131,13 @@ final class SwitchCheck {
         askAboutWallClock(Maps.filterKeys(
                 shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
         check.conclude();
-        return warnings(own);
+        List<String> warnings = new ArrayList<>(warnings(own));
+        Sets.difference(image.deployment().corrections().outputs(), tables)
+                .forEach(
+                        output -> warnings.add(
+                                "output " + output
+                                        + " is not corrected yet after the original's restore or rebuild, and may keep outdated rows. Let the original catch up first, or name the output with --correct"));
+        return warnings;
     }
 
     private Set<String> partialInputs(Deployment own) {

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -138,9 +139,37 @@ public final class RowEdits {
     public static Optional<Record<Object, @Nullable Object>> updateOf(StateStore edited, LogRecord edit) {
         var store = (TypedStore<Object, Object>) edited;
         StoreSerdes<Object, Object> serdes = store.binding().serdes();
-        byte[] id = requireNonNull(edit.key());
-        Function<Integer, Object> keyBefore = suffixBytes ->
-                serdes.readKey(Bytes.wrap(Arrays.copyOf(id, id.length - suffixBytes)), null, edit.headers());
+        Object key = keyOf(store, requireNonNull(edit.key()), edit.headers());
+        byte[] value = edit.value();
+        if ((value == null || store instanceof TypedWindows<?, ?>)
+                && !((TableStore<Object, Object>) store).row(key).exists()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Record<Object, @Nullable Object>(
+                key,
+                value == null ? null : serdes.valueIn(serdes.layout().encode(value, edit.timestamp(), edit.headers())),
+                Math.max(
+                        edit.timestamp(),
+                        store instanceof VersionedStore<Object, Object> versions ? versions.latestFromMs(key) : 0)));
+    }
+
+    /** Deserializes the key of a changelog record, unless the store would serialize the result differently. */
+    @SuppressWarnings("unchecked") // as above
+    public static Optional<Object> exactKeyOf(StateStore table, byte[] id, Header[] headers) {
+        var store = (TypedStore<Object, Object>) table;
+        Object key = keyOf(store, id, headers);
+        boolean hasWindow = store instanceof TypedWindows<?, ?>;
+        int suffixBytes = !hasWindow
+                ? 0
+                : (store.spec() instanceof SessionStoreSpec<?, ?> ? KeyForm.SESSION : KeyForm.WINDOW).suffixBytes();
+        byte[] again = store.binding().serdes().queriedKey(hasWindow ? ((Windowed<?>) key).key() : key);
+        return Arrays.equals(again, Arrays.copyOf(id, id.length - suffixBytes)) ? Optional.of(key) : Optional.empty();
+    }
+
+    private static Object keyOf(TypedStore<Object, Object> store, byte[] id, Header[] headers) {
+        StoreSerdes<Object, Object> serdes = store.binding().serdes();
+        Function<Integer, Object> keyBefore =
+                suffixBytes -> serdes.readKey(Bytes.wrap(Arrays.copyOf(id, id.length - suffixBytes)), null, headers);
         Object key;
         if (store.spec() instanceof WindowStoreSpec<?, ?> windows) {
             key = new Windowed<>(
@@ -153,16 +182,6 @@ public final class RowEdits {
         } else {
             key = keyBefore.apply(0);
         }
-        byte[] value = edit.value();
-        if ((value == null || store instanceof TypedWindows<?, ?>)
-                && !((TableStore<Object, Object>) store).row(key).exists()) {
-            return Optional.empty();
-        }
-        return Optional.of(new Record<Object, @Nullable Object>(
-                key,
-                value == null ? null : serdes.valueIn(serdes.layout().encode(value, edit.timestamp(), edit.headers())),
-                Math.max(
-                        edit.timestamp(),
-                        store instanceof VersionedStore<Object, Object> versions ? versions.latestFromMs(key) : 0)));
+        return key;
     }
 }

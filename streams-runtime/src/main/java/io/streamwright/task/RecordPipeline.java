@@ -478,7 +478,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether no queued record, write of {@code init} or advance of time waits for a transaction. */
     boolean isSettled() {
-        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled();
+        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled() && !sources.oweResults();
     }
 
     long commits() {

@@ -103,6 +103,15 @@ final class WorkSources {
         return exclusive != null || anyHoldsInput(beforeRecords) || isGraphFull();
     }
 
+    boolean oweResults() {
+        for (WorkSource source : all) {
+            if (source.owesResults()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isGraphFull() {
         return anyHoldsInput(betweenRecords);
     }

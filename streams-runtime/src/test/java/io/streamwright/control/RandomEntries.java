@@ -31,7 +31,7 @@ final class RandomEntries {
     }
 
     Entry next() {
-        return switch (random.nextInt(18)) {
+        return switch (random.nextInt(20)) {
             case 0 -> new Entry.Store(name(), store());
             case 1 -> new Entry.Store(RecordedFill.NAME, fill().toRecord());
             case 2 -> new Entry.Topics(topics());
@@ -54,8 +54,28 @@ final class RandomEntries {
                         Keys.WITNESS,
                         Keys.ID_PREFIX + name())));
             case 13 -> new Entry.Blank(oneOf(List.of(Keys.TOPICS, Keys.MARK, Keys.LEDGER)), name());
+            case 14 ->
+                new Entry.Outputs(byName(() -> new TableOutput(
+                        names(),
+                        names(),
+                        count(),
+                        name(),
+                        maybe(() -> oneOf(List.of(TableOutput.Obstacle.values()))),
+                        flag(),
+                        flag())));
+            case 15 -> new Entry.Corrections(number(), some(this::correction), name(), names());
             default -> new Entry.Noted(Keys.HISTORY_PREFIX + random.nextLong(), event());
         };
+    }
+
+    private Correction correction() {
+        return new Correction(
+                oneOf(List.of(Correction.Kind.values())),
+                name(),
+                new KeyLayout(name(), count(), count(), names()),
+                names(),
+                name(),
+                Maps.toMap(some(this::count), any -> new Correction.Range(number(), number())));
     }
 
     private Event event() {

@@ -192,7 +192,7 @@ final class DeploymentCheckTest {
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
 
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(3);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
     }
 
     @Test
@@ -240,7 +240,9 @@ final class DeploymentCheckTest {
 
         assertThat(report(concatenation(stream -> stream.filter((key, value) -> true), Materialized.with(null, null)))
                         .warnings())
-                .singleElement()
+                .hasSize(2)
+                .anyMatch(warning -> warning.contains("is not corrected"))
+                .last()
                 .asString()
                 .contains(
                         "orphaned=[store " + old + ", topic " + id + "-" + old + "-changelog, topic " + id + "-" + old
@@ -405,7 +407,7 @@ final class DeploymentCheckTest {
             assertThatThrownBy(check::record).isInstanceOf(RetriableException.class);
             check.record();
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(2);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(3);
     }
 
     @Test
@@ -450,7 +452,7 @@ final class DeploymentCheckTest {
 
             assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("cannot join");
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(2);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(3);
     }
 
     @Test

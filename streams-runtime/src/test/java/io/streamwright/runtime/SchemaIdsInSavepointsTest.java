@@ -194,7 +194,8 @@ final class SchemaIdsInSavepointsTest {
         write("b", 2_000);
         harness.runToEnd(texts);
 
-        assertEachKeyHas("ab");
+        // Each edited key gets its update, and then its correction.
+        assertThat(output()).hasSize(2 * KEYS.size()).hasSameElementsAs(Lists.transform(KEYS, key -> key + "=ab"));
     }
 
     @Test

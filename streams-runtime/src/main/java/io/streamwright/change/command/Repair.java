@@ -11,6 +11,7 @@ import io.streamwright.change.command.Preflight.Presence;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.RecordedTopics;
@@ -177,6 +178,7 @@ public final class Repair {
      * @param writer opened before the checks, so that the commit fails if a replay has begun since
      * @param offsets the input offsets that carry the mark, with the metadata to keep
      * @param newTopics the internal topics that this attempt creates or keeps, which a later one must find
+     * @param corrections what the outputs are owed once the topics are replaced
      */
     public void begin(
             TransactionalWriter writer,
@@ -184,7 +186,8 @@ public final class Repair {
             RepairMark mark,
             InputCheck inputs,
             Map<TopicPartition, OffsetAndMetadata> offsets,
-            Collection<String> newTopics) {
+            Collection<String> newTopics,
+            Entry.Corrections corrections) {
         missingTopic.ifPresent(topic -> {
             creation.create(topic);
             // Brokers tell the ACLs only of topics that exist.
@@ -202,7 +205,7 @@ public final class Repair {
             inputs.history().appendTopics(writer, all);
             inputs.noteInHistory(writer);
         }
-        record(writer, before.deployment().marked(mark, all));
+        record(writer, before.deployment().marked(mark, all).withCorrections(corrections));
         addOffsets(
                 writer,
                 membership,

@@ -8,6 +8,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
@@ -19,6 +20,7 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EditMarks;
+import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedFill;
@@ -26,6 +28,7 @@ import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.control.TableOutput;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogErrors;
@@ -96,11 +99,13 @@ public final class DeploymentCheck {
     private final SerdeCheck serdes;
     private final Clock clock;
     private final Fills fills;
+    private final CorrectionFeed corrections;
     private Set<String> editedStores = Set.of();
 
     /** Includes those that were created between the verification and the recording. */
     private final Set<String> missingChangelogs = new HashSet<>();
 
+    private Entry.Corrections plannedCorrections = Entry.Corrections.NONE;
     private boolean needsRecording;
     private boolean needsAgeLimits;
     private boolean hasJoined;
@@ -129,6 +134,7 @@ public final class DeploymentCheck {
         this.config = config;
         this.clock = clock;
         this.fills = new Fills(topology);
+        this.corrections = new CorrectionFeed(topology, layout, fills, writer);
     }
 
     /**
@@ -152,6 +158,8 @@ public final class DeploymentCheck {
         needsRecording = mayBeOutdated || comparison.hasChanges();
         follow(comparison.after().fill());
         fills.recorded(comparison.after().stores());
+        plannedCorrections = comparison.after().corrections();
+        corrections.follow(needsRecording ? Entry.Corrections.NONE : plannedCorrections);
         editedStores = comparison.after().editedStores();
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
@@ -229,6 +237,7 @@ public final class DeploymentCheck {
             }
             follow(comparison.after().fill());
             fills.recorded(comparison.after().stores());
+            corrections.follow(comparison.after().corrections());
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
@@ -242,6 +251,12 @@ public final class DeploymentCheck {
                         deploymentTopic.name());
                 follow(Optional.empty());
             }
+            plannedCorrections
+                    .outputs()
+                    .forEach(output -> LOG.warn(
+                            "{}",
+                            TableOutput.warning(
+                                    output, "the application cannot write topic " + deploymentTopic.name())));
             // Applications whose topics are created by hand must run without this one.
             LOG.warn(
                     "cannot record the deployment of application {}, so incompatible changes of its stores may go unnoticed. Create topic {}"
@@ -261,6 +276,11 @@ public final class DeploymentCheck {
     /** Returns what the tasks must fill. That is final once {@link #record} has returned. */
     public Fills fills() {
         return fills;
+    }
+
+    /** Returns what the tasks must correct. That is final once {@link #record} has returned. */
+    public CorrectionFeed corrections() {
+        return corrections;
     }
 
     private void follow(Optional<RecordedFill> next) {
@@ -393,6 +413,9 @@ public final class DeploymentCheck {
         boolean listsTopics = ownTopics.isNeeded()
                 || !next.stores().isEmpty()
                 || recorded.topics().isPresent();
+        if (listsTopics) {
+            next = new OutputCheck(fillCheck, corrections.paths(), recorded, next, report).run();
+        }
         return new Comparison(
                 recorded,
                 listsTopics ? next.withTopics(written.ignoringPartitioner(mustKeepHash(recorded))) : next,

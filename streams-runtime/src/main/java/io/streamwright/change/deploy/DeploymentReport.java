@@ -156,7 +156,7 @@ public final class DeploymentReport {
         LOG.info("deployment of application {}: {}", applicationId, summary());
         if (!fill.targets().isEmpty()) {
             LOG.info(
-                    "application {} fills {} from their tables before it takes further input, and first clears {}. Keys that only a renamed store had stay in its outputs",
+                    "application {} fills {} from their tables before it takes further input, and first clears {}",
                     applicationId,
                     fill.targets(),
                     fill.cleared());
@@ -180,7 +180,7 @@ public final class DeploymentReport {
                     + ". Orphaned state and unread repartition records are not used."
                     + " Generated names change when an operator is added or removed: to keep the state, set the old names with"
                     + " Materialized.as, Grouped.as, Repartitioned.as or StreamJoined.as. Otherwise the topics can be deleted"
-                    + " once all instances have restarted,"
+                    + " once all instances have restarted and any outputs are corrected,"
                     + " unless they belong to an application whose id begins with this one's");
         }
         return all;

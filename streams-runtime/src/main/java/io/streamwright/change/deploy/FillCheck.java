@@ -162,7 +162,7 @@ record FillCheck(
     }
 
     /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */
-    private Multimap<String, String> consumed() {
+    Multimap<String, String> consumed() {
         Multimap<String, String> topicsBySource = HashMultimap.create();
         layout.tasks()
                 .forEach(task -> task.inputs().forEach((input, source) -> {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -42,6 +43,12 @@ public final class AgeLimits {
                 BinaryOperator.minBy(Comparator.comparingLong(Limit::maxAgeMs))));
         byNode.values().removeIf(limit -> limit.maxAgeMs() == Long.MAX_VALUE);
         return new AgeLimits(byNode);
+    }
+
+    /** Returns a function that raises a timestamp if a topic with these settings would reject it as too old. */
+    public static LongUnaryOperator acceptedBy(String topic, Map<String, String> settings, long nowMs) {
+        var limit = new Limit(topic, maxAgeMs(settings));
+        return timestamp -> limit.accepted(timestamp, nowMs);
     }
 
     private static long maxAgeMs(Map<String, String> settings) {

@@ -90,6 +90,14 @@ public final class NodeCalls {
         GraphNode.deliver(record, new GraphNode[] {node(node)}, task.cursor());
     }
 
+    /** Writes a tombstone through a sink without a partitioner. */
+    public void delete(String sink, Record<@Nullable Object, @Nullable Object> tombstone) {
+
+        task.cursor().record(tombstone);
+        task.cursor().moveTo(node(sink));
+        ((SinkStep) node(sink)).delete(tombstone);
+    }
+
     /** Forwards a record in the name of a processor. */
     public void forward(String processor, Record<Object, Object> record) {
         var step = (ProcessorStep) node(processor);

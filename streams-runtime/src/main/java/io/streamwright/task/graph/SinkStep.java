@@ -15,6 +15,7 @@ import io.streamwright.topology.DropReason;
 import io.streamwright.topology.SinkNode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -112,6 +113,16 @@ final class SinkStep extends GraphNode {
             send(to, null, key, value, record);
         } else {
             sendPartitioned(partitioner, to, key, value, record);
+        }
+    }
+
+    /** Writes a tombstone without the value serializer, which may never have seen a null. */
+    void delete(Record<@Nullable Object, @Nullable Object> tombstone) {
+        receive(tombstone);
+        Destination to = fixed != null ? fixed : Objects.requireNonNull(destinationOf(tombstone));
+        byte[] key = serialize(keys, to.name, tombstone, tombstone.key());
+        if (key != DROPPED) {
+            send(to, null, key, null, tombstone);
         }
     }
 

@@ -23,6 +23,11 @@ public interface WorkSource {
     /** Returns whether input must wait for this source, even while it is not due. */
     boolean holdsInput();
 
+    /** Returns whether the task has not caught up, although this source holds no input. */
+    default boolean owesResults() {
+        return false;
+    }
+
     /** Runs at most one unit in the open transaction. */
     Unit runNext();
 

@@ -1,0 +1,226 @@
+package io.streamwright.change.correct;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.change.fill.AgeLimits;
+import io.streamwright.change.fill.Fills;
+import io.streamwright.control.Correction;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Entry;
+import io.streamwright.control.TableOutput;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.loop.Jitter;
+import io.streamwright.processor.TaskId;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SubTopology;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the recorded corrections to an instance's tasks, until all tasks of the application have sent theirs.
+ *
+ * <p>Thread-safe: one check for the end runs at a time.
+ */
+public final class CorrectionFeed {
+    private static final Logger LOG = LoggerFactory.getLogger(CorrectionFeed.class);
+    private static final int MAX_SKIPPED_CHECKS = 60;
+
+    private final Map<String, OutputPath> paths;
+    private final Supplier<Backlog> backlog;
+    private final TaskLayout layout;
+    private final DeploymentWriter writer;
+    private final LogClient log;
+    private final String applicationId;
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+
+    // Volatile: set by the threads that read the deployment record.
+    private volatile Entry.Corrections current = Entry.Corrections.NONE;
+
+    // Guarded by isChecking.
+    private long readOffset;
+    private int failures;
+    private long checksToSkip;
+
+    public CorrectionFeed(Blueprint topology, TaskLayout layout, Fills fills, DeploymentWriter writer) {
+        this.layout = layout;
+        this.writer = writer;
+        this.log = writer.topic().log();
+        this.applicationId = writer.topic().applicationId();
+        this.paths = OutputPath.allOf(topology, applicationId);
+        this.backlog = Suppliers.memoize(() -> new Backlog(
+                Maps.filterKeys(paths, current.outputs()::contains).values().stream()
+                        .map(OutputPath::sink)
+                        .collect(Collectors.toSet()),
+                topology,
+                layout,
+                fills.plan(),
+                log.topics(),
+                applicationId));
+    }
+
+    public Map<String, OutputPath> paths() {
+        return paths;
+    }
+
+    /** Sets the corrections, before any task opens. They must be recorded, and checked against the topology. */
+    public void follow(Entry.Corrections corrections) {
+        current = corrections;
+    }
+
+    static void warn(String output, String cause) {
+        LOG.warn("{}", TableOutput.warning(output, cause));
+    }
+
+    /** Gives a new task its parts, if it has any. */
+    public void connect(TaskAccess task, Executor background) {
+        Entry.Corrections own = current;
+        List<Part> parts = partsOf(
+                own,
+                task.definition().subTopology(),
+                task.context().environment().taskId());
+        if (!parts.isEmpty()) {
+            var source = new TaskCorrections(
+                    own.id(),
+                    parts,
+                    task,
+                    nowMs -> current.isEmpty() || backlog.get().isProcessed(nowMs, background),
+                    (part, offset) -> BoundedLookup.send(background, () -> read(part, offset)));
+            task.addKeeper(source);
+            task.addSource(source);
+        }
+    }
+
+    private List<Part> partsOf(Entry.Corrections corrections, SubTopology nodes, TaskId task) {
+        List<Part> parts = new ArrayList<>();
+        for (Correction correction : corrections.all()) {
+            for (String output : correction.outputs()) {
+                OutputPath path = Objects.requireNonNull(paths.get(output));
+                if (correction.ranges().containsKey(task.partition())
+                        && nodes.stores().containsAll(path.stores())) {
+                    parts.add(new Part(correction, task.partition(), output, path));
+                }
+            }
+        }
+        return parts;
+    }
+
+    private KeyBatch read(Part part, long offset) {
+        if (current.isEmpty()) {
+            return KeyBatch.END;
+        }
+        return KeyBatch.read(log, part.correction, part.partition, offset)
+                .map(keys -> keys.withTimestamps(AgeLimits.acceptedBy(
+                        part.output, settingsOf(part.output), writer.clock().nowMs())))
+                .orElseGet(() -> {
+                    if (isRecorded()) {
+                        warn(
+                                part.output,
+                                "the former keys of store " + part.correction.store() + " were deleted from topic "
+                                        + part.correction.topic());
+                    }
+                    return KeyBatch.END;
+                });
+    }
+
+    /** A shadow may not see its real outputs. */
+    private Map<String, String> settingsOf(String output) {
+        return log.topics().names().contains(output)
+                ? log.topics().effectiveConfig(output).orElse(Map.of())
+                : Map.of();
+    }
+
+    private boolean isRecorded() {
+        return !writer.topic().read().deployment().corrections().isEmpty();
+    }
+
+    /** Starts a check for the end of the corrections, if there are any. Call it periodically. */
+    public void poll(Executor background, Jitter jitter) {
+        if (!current.isEmpty() && isChecking.compareAndSet(false, true)) {
+            background.execute(() -> {
+                try {
+                    if (checksToSkip-- <= 0) {
+                        removeIfSent(current);
+                    }
+                } catch (KafkaException
+                        | IllegalStateException failure) { // also that of a log which is closed meanwhile
+                    // All instances see the end at once, and their writers fence each other.
+                    checksToSkip = jitter.spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
+                    LOG.info("the end of the corrections is checked again later: {}", failure.toString());
+                } finally {
+                    isChecking.set(false);
+                }
+            });
+        }
+    }
+
+    private void removeIfSent(Entry.Corrections own) {
+        if (isSent(own)) {
+            writer.updateIfNeeded(recorded ->
+                    recorded.corrections().equals(own) ? recorded.withCorrections(Entry.Corrections.NONE) : recorded);
+            current = Entry.Corrections.NONE;
+            LOG.info("application {} has corrected the outputs {}", applicationId, own.outputs());
+            purge(own);
+        } else if (DeploymentTopic.highWatermark(log.topics(), applicationId) > readOffset
+                && !writer.topic().hasOpenTransaction()) {
+            // An instance that has started since the removal erases the progress of its tasks.
+            DeploymentImage image = writer.topic().read();
+            readOffset = image.offset();
+            if (image.deployment().corrections().isEmpty()) {
+                current = Entry.Corrections.NONE;
+            }
+        }
+    }
+
+    private boolean isSent(Entry.Corrections own) {
+        Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(applicationId);
+        return layout.tasks().stream().allMatch(task -> {
+            SavedTimes saved = SavedTimes.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
+                    .map(offset -> CommittedTime.decode(offset.metadata()).saved())
+                    .toList());
+            return TaskCorrections.partsSent(own.id(), saved)
+                    == partsOf(own, task.subTopology(), task.id()).size();
+        });
+    }
+
+    /** The notes can have keys that were erased. */
+    private void purge(Entry.Corrections sent) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        sent.all().stream()
+                .filter(correction -> correction.kind() == Correction.Kind.NOTED)
+                .forEach(noted -> noted.ranges()
+                        .forEach((partition, range) ->
+                                ends.merge(noted.keysOf(partition), range.endOffset(), Math::max)));
+        try {
+            if (!ends.isEmpty() && !isRecorded()) {
+                log.topics().deleteRecordsBefore(ends);
+            }
+        } catch (KafkaException failure) {
+            LOG.info(
+                    "topic {} keeps the corrected keys, and can be deleted: {}",
+                    StaleKey.topicOf(applicationId),
+                    failure.toString());
+        }
+    }
+
+    /** The share of one task and output in a correction. */
+    record Part(Correction correction, int partition, String output, OutputPath path) {}
+}

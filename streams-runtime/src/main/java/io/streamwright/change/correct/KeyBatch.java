@@ -1,0 +1,84 @@
+package io.streamwright.change.correct;
+
+import io.streamwright.control.Correction;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.task.input.RecordBytes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * The next keys of a {@link Correction} for one task, in the order of their offsets.
+ *
+ * @param nextOffset where the next batch begins; empty if this is the last
+ */
+record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset) {
+    static final KeyBatch END = new KeyBatch(List.of(), OptionalLong.empty());
+
+    private static final int MAX_HEAP_BYTES = 2 << 20;
+    private static final int KEY_OVERHEAD_BYTES = 100;
+
+    /** Reads a batch, and blocks meanwhile. Returns nothing if its keys were deleted. */
+    static Optional<KeyBatch> read(LogClient log, Correction correction, int partition, long fromOffset) {
+        Correction.Range range = Objects.requireNonNull(correction.ranges().get(partition));
+        TopicPartition source = correction.keysOf(partition);
+        boolean isNoted = correction.kind() == Correction.Kind.NOTED;
+        long startOffset = Math.max(fromOffset, range.startOffset());
+        LogTopics topics = log.topics();
+        if (topics.partitionCounts(Set.of(source.topic())).isEmpty()) {
+            return Optional.empty();
+        }
+        long highWatermark = offset(topics::endOffsets, source);
+        if (highWatermark < range.endOffset() || (isNoted && offset(topics::startOffsets, source) > startOffset)) {
+            return Optional.empty();
+        }
+        long endOffset = isNoted ? range.endOffset() : highWatermark;
+        Map<Bytes, StaleKey> keys = new LinkedHashMap<>();
+        var heapBytes = new AtomicLong();
+        var nextOffset = new AtomicLong();
+        boolean isLast = CommittedScan.scan(log, source, startOffset, endOffset, record -> {
+            if (record.key() != null && record.offset() < endOffset) {
+                if (keys.remove(Bytes.wrap(record.key())) == null) {
+                    heapBytes.addAndGet(KEY_OVERHEAD_BYTES + RecordBytes.payload(record.key(), null, record.headers()));
+                }
+                // The outputs have had the deletions within the range.
+                if (record.value() != null || record.offset() >= range.endOffset()) {
+                    keys.put(Bytes.wrap(record.key()), isNoted ? StaleKey.ofNote(record) : StaleKey.ofRow(record));
+                }
+            }
+            nextOffset.set(record.offset() + 1);
+            return heapBytes.get() < MAX_HEAP_BYTES;
+        });
+        return Optional.of(new KeyBatch(
+                List.copyOf(keys.values()), isLast ? OptionalLong.empty() : OptionalLong.of(nextOffset.get())));
+    }
+
+    KeyBatch withTimestamps(LongUnaryOperator change) {
+        return new KeyBatch(
+                keys.stream()
+                        .map(key -> new StaleKey(
+                                key.offset(),
+                                key.key(),
+                                key.headers(),
+                                change.applyAsLong(key.timestamp()),
+                                key.formerValue()))
+                        .toList(),
+                nextOffset);
+    }
+
+    private static long offset(
+            Function<Set<TopicPartition>, Map<TopicPartition, Long>> lookup, TopicPartition partition) {
+        return Objects.requireNonNull(lookup.apply(Set.of(partition)).get(partition));
+    }
+}

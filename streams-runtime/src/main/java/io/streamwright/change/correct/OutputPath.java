@@ -1,0 +1,155 @@
+package io.streamwright.change.correct;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import io.streamwright.control.TableOutput.Obstacle;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.SinkDefinition;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TableOperator.Kind;
+import io.streamwright.topology.TopicRef;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The way from a table to an output.
+ *
+ * @param streams the {@code toStream} operators that reach the output; only one unless there is an obstacle
+ * @param sink the node that writes it
+ * @param tables the operators from those streams back to the nearest stores of rows
+ */
+public record OutputPath(
+        List<TableOperator> streams, String sink, List<TableOperator> tables, Optional<Obstacle> obstacle) {
+    /** Returns the paths of a topology, by the names of their outputs. */
+    public static Map<String, OutputPath> allOf(Blueprint topology, String applicationId) {
+        var flow = new Flow(topology);
+        SetMultimap<String, TableOperator> streams = LinkedHashMultimap.create();
+        Map<String, SinkNode> sinks = new TreeMap<>();
+        for (TableOperator stream : topology.tables().all()) {
+            if (stream.kind() == Kind.TO_STREAM) {
+                for (SinkNode sink : sinksOf(stream, topology, flow)) {
+                    String name = sink.topic().map(TopicRef::name).orElseGet(() -> nameOfChosen(stream, topology));
+                    streams.put(name, stream);
+                    sinks.put(name, sink);
+                }
+            }
+        }
+        return Maps.toMap(sinks.keySet(), name -> {
+            SinkNode sink = Objects.requireNonNull(sinks.get(name));
+            List<TableOperator> own = List.copyOf(streams.get(name));
+            List<TableOperator> tables = own.stream()
+                    .flatMap(stream -> tablesBefore(stream, topology).stream())
+                    .distinct()
+                    .toList();
+            return new OutputPath(
+                    own,
+                    sink.name(),
+                    tables,
+                    obstacleAt(sink, topology, applicationId)
+                            .or(() -> obstacleBefore(sink, own.get(0), tables, topology)));
+        });
+    }
+
+    /** The sinks behind a further table are that table's. */
+    private static List<SinkNode> sinksOf(TableOperator stream, Blueprint topology, Flow flow) {
+        Set<String> reached = new HashSet<>(flow.from(stream.node()));
+        for (TableOperator table : topology.tables().all()) {
+            if (!table.isDerived() && reached.contains(table.node())) {
+                reached.removeAll(flow.from(table.node()));
+            }
+        }
+        return topology.sinks().stream()
+                .filter(sink -> reached.contains(sink.name()))
+                .filter(sink -> sink.topic()
+                        .map(topic -> !topic.internal() || topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX))
+                        .orElse(true))
+                .toList();
+    }
+
+    /** The name of the sink would change whenever an operator is inserted. */
+    private static String nameOfChosen(TableOperator stream, Blueprint topology) {
+        return tablesBefore(stream, topology).stream()
+                .flatMap(table -> table.store().stream())
+                .sorted()
+                .collect(Collectors.joining("+", "chosen-topics(", ")"));
+    }
+
+    private static List<TableOperator> tablesBefore(TableOperator stream, Blueprint topology) {
+        return topology.tables()
+                .before(
+                        stream,
+                        table -> table.store().isEmpty() || table.isBuffer() || table.kind() == Kind.SUBSCRIPTIONS);
+    }
+
+    private static Optional<Obstacle> obstacleAt(SinkNode sink, Blueprint topology, String applicationId) {
+        if (sink.topic().filter(TopicRef::internal).isPresent()) {
+            return Optional.of(Obstacle.DATABASE);
+        }
+        if (sink.topic().isEmpty() || sink.partitioner() != null) {
+            return Optional.of(Obstacle.ROUTED);
+        }
+        TopicRef topic = sink.topic().get();
+        if (topology.writersOf(List.of(topic)).size() > 1) {
+            return Optional.of(Obstacle.SHARED);
+        }
+        boolean isRead = topology.parts().stream()
+                .flatMap(part -> part.sources().stream())
+                .anyMatch(source -> source.names(topic.name(), applicationId) || source.matches(topic.name()));
+        return isRead ? Optional.of(Obstacle.READ) : Optional.empty();
+    }
+
+    private static Optional<Obstacle> obstacleBefore(
+            SinkNode sink, TableOperator stream, List<TableOperator> tables, Blueprint topology) {
+        List<StoreNode> stores = tables.stream()
+                .flatMap(table -> table.store().stream())
+                .map(store -> Objects.requireNonNull(topology.stores().get(store)))
+                .toList();
+        boolean isSuppressed = tables.stream().anyMatch(TableOperator::isBuffer);
+        if (tables.stream().anyMatch(table -> table.kind() == Kind.FINAL_RESULTS)
+                || stores.stream()
+                        .map(StoreNode::content)
+                        .anyMatch(rows -> rows.emitsOnClose()
+                                || (isSuppressed && rows.windows().isPresent()))) {
+            return Optional.of(Obstacle.FINAL);
+        }
+        if (!sink.parents().equals(List.of(stream.node()))) {
+            return Optional.of(Obstacle.STEPS);
+        }
+        if (tables.stream()
+                .anyMatch(table -> table.kind() == Kind.SUBSCRIPTIONS
+                        || (!table.isDerived() && table.store().isEmpty()))) {
+            return Optional.of(Obstacle.NO_STORE);
+        }
+        if (stores.stream().anyMatch(store -> store.changelog().isEmpty())) {
+            return Optional.of(Obstacle.UNLOGGED);
+        }
+        return stream.usesState() ? Optional.of(Obstacle.STATEFUL) : Optional.empty();
+    }
+
+    public Set<String> stores() {
+        return storesOf(table -> !table.isBuffer());
+    }
+
+    public Set<String> buffers() {
+        return storesOf(TableOperator::isBuffer);
+    }
+
+    private Set<String> storesOf(Predicate<TableOperator> isWanted) {
+        return tables.stream()
+                .filter(isWanted)
+                .flatMap(table -> table.store().stream())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+}

@@ -1,0 +1,138 @@
+package io.streamwright.change.correct;
+
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Longs;
+import io.streamwright.change.correct.CorrectionFeed.Part;
+import io.streamwright.control.Correction;
+import io.streamwright.loop.Causes;
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.SessionStore;
+import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.WindowStore;
+import io.streamwright.store.RowEdits;
+import io.streamwright.task.graph.NodeCalls;
+import io.streamwright.task.graph.NodeContext;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TableRows;
+import io.streamwright.topology.TableStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the present rows of keys to one output. No update may be cached. Confined to the task's thread. */
+final class RowSender implements AutoCloseable {
+    private final Part part;
+    private final TaskContext task;
+    private final NodeCalls nodes;
+    private final NodeContext context;
+    private final TableOperator stream;
+    private final TableRows.Reader rows;
+    private final Set<String> stores;
+
+    /** The store whose serde reads the keys. */
+    private final String keyStore;
+
+    /** Whether the output's rows depend only on the store that had the keys. */
+    private final boolean isOnlyStore;
+
+    private boolean hasWarned;
+
+    RowSender(Part part, TaskContext task, NodeCalls nodes) {
+        String former = part.correction().store();
+        this.part = part;
+        this.task = task;
+        this.nodes = nodes;
+        this.context = nodes.openContext();
+        this.stream = Iterables.getOnlyElement(part.path().streams());
+        this.rows = stream.rows().orElseThrow().open(context);
+        this.stores = part.path().stores();
+        this.keyStore = stores.contains(former) ? former : stores.iterator().next();
+        this.isOnlyStore =
+                stores.equals(Set.of(former)) && part.path().buffers().isEmpty();
+    }
+
+    /** Handles a key as one unit of work. */
+    void correct(StaleKey stale) {
+        // A consumer that goes by timestamps must not take it for an old record.
+        long timestamp = Longs.max(0, stale.timestamp(), task.time().streamTime());
+        nodes.runUnit(
+                stream.node(),
+                List.of(part.output(), Bytes.wrap(stale.key())),
+                new HeldResult(stale.key(), stale.key(), null, timestamp, stale.headers(), Optional.empty()),
+                () -> keyOf(stale).filter(key -> !isAsBefore(key, stale)).ifPresent(key -> send(key, timestamp)));
+    }
+
+    /** The bytes may be of another serde. Only a key that gives the same bytes again certainly belongs to this task. */
+    private Optional<Object> keyOf(StaleKey stale) {
+        String difference = "it reads them as other keys";
+        try {
+            Optional<Object> key = RowEdits.exactKeyOf(task.stores().store(keyStore), stale.key(), stale.headers());
+            if (key.isPresent()) {
+                return key;
+            }
+        } catch (RuntimeException unreadable) {
+            difference = Causes.message(unreadable);
+        }
+        warn("the serde of store " + keyStore + " does not suit some former keys of store "
+                + part.correction().store() + " (" + difference + ")");
+        return Optional.empty();
+    }
+
+    /** The output then has the right row: either the former one, or an update since. */
+    private boolean isAsBefore(Object key, StaleKey stale) {
+        return isOnlyStore
+                && stale.formerValue()
+                        .equals(OptionalLong.of(
+                                StaleKey.hashOf(rowIn(keyStore, key).serializedValue())));
+    }
+
+    private void send(Object key, long timestamp) {
+        if (stores.stream().anyMatch(store -> mayHaveExpired(store, key))) {
+            warn("some windows of " + stores
+                    + " have closed and left their store, so it has only their repeated results");
+            return;
+        }
+        ValueAndTimestamp<Object> row = rows.find(key);
+        if (row == null) {
+            nodes.delete(part.path().sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
+        } else if (part.correction().kind() != Correction.Kind.REPLACED
+                || !stores.stream().allMatch(store -> rowIn(store, key).exists())) {
+            nodes.deliver(
+                    part.path().sink(),
+                    new Record<@Nullable Object, @Nullable Object>(
+                            key, row.value(), Math.max(timestamp, row.timestamp())));
+        }
+    }
+
+    /** An output keeps the windows that a store has dropped for their age. */
+    private boolean mayHaveExpired(String store, Object key) {
+        StateStore windows = task.stores().store(store);
+        return (windows instanceof WindowStore<?, ?> || windows instanceof SessionStore<?, ?>)
+                && !rowIn(store, key).exists()
+                && !rows.isOpenWindow(key);
+    }
+
+    @SuppressWarnings("unchecked") // all stores of the path have the keys of its table
+    private StoredRow<Object, Object> rowIn(String store, Object key) {
+        return ((TableStore<Object, Object>) task.stores().store(store)).row(key);
+    }
+
+    private void warn(String cause) {
+        if (!hasWarned) {
+            hasWarned = true;
+            CorrectionFeed.warn(part.output(), cause);
+        }
+    }
+
+    @Override
+    public void close() {
+        nodes.closeContext(context, rows::close);
+    }
+}

@@ -1,0 +1,388 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.change.correct.OutputPath;
+import io.streamwright.change.fill.FillPlan;
+import io.streamwright.control.Correction;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Fill;
+import io.streamwright.control.KeyLayout;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.control.TableOutput;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.Tables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a deployment owes to the outputs of its tables.
+ *
+ * <p><b>Rule: an output whose rows are computed differently than before is corrected if a fill gives its table all rows, and is otherwise
+ * named in a warning.</b> Corrections that are still owed pass to the output's present table. Used for one check.
+ */
+final class OutputCheck {
+    private static final String BY_NEW_STORE =
+            "Give its table a store with a new name, or pass it through a filter with such a store";
+
+    private final FillCheck facts;
+    private final Tables tables;
+    private final Map<String, Ancestry> ancestries;
+    private final Map<String, OutputPath> paths;
+    private final Deployment before;
+    private final Deployment next;
+    private final DeploymentReport report;
+
+    /** The fill that begins with this deployment. */
+    private final Fill fill;
+
+    private final List<Correction> corrections = new ArrayList<>();
+    private final Set<String> warned = new HashSet<>();
+    private final Set<String> renewed = new HashSet<>();
+
+    OutputCheck(
+            FillCheck facts,
+            Map<String, OutputPath> paths,
+            Deployment before,
+            Deployment next,
+            DeploymentReport report) {
+        this.facts = facts;
+        this.tables = facts.topology().tables();
+        this.ancestries = Ancestry.of(tables);
+        this.paths = paths;
+        this.before = before;
+        this.next = next;
+        this.report = report;
+        Fill planned = next.fill().map(RecordedFill::fill).orElse(Fill.NONE);
+        boolean goesOn = before.fill()
+                .filter(former -> former.fill().id() == planned.id())
+                .isPresent();
+        this.fill = goesOn ? Fill.NONE.withOutputsOf(planned.targets()) : planned;
+    }
+
+    /** Returns the next deployment record, with its outputs and corrections. */
+    Deployment run() {
+        Entry.Corrections owed = before.corrections();
+        owed.all().forEach(this::carryOver);
+        Map<String, TableOutput> outputs = new HashMap<>(Maps.transformEntries(
+                before.outputs().orElse(Map.of()), (name, former) -> former.with(false, missesUpdates(name, former))));
+        paths.forEach((name, path) -> {
+            TableOutput now = describe(path);
+            Optional<TableOutput> former = before.outputs()
+                    .map(all -> Optional.ofNullable(all.get(name)))
+                    .orElseGet(() -> infer(name, path, now));
+            former.ifPresentOrElse(old -> compare(name, path, old, now), () -> checkNew(name, path));
+            boolean staysOutdated = former.filter(TableOutput::isOutdated).isPresent() && !renewed.contains(name);
+            outputs.put(name, now.with(true, staysOutdated || warned.contains(name)));
+        });
+        // Tasks that had begun must wait for a new fill.
+        boolean goesOn = corrections.equals(owed.all()) && fill.id() == Fill.NONE.id();
+        Deployment corrected = next.withCorrections(goesOn ? owed : Entry.Corrections.of(corrections));
+        return tables.all().isEmpty() && outputs.isEmpty() ? corrected : corrected.withOutputs(outputs);
+    }
+
+    /** Returns whether an output that is no longer written comes to differ from its stores. */
+    private boolean missesUpdates(String name, TableOutput output) {
+        return output.isOutdated()
+                || before.corrections().outputs().contains(name)
+                || isBehindUnfinishedStore(output)
+                || output.stores().stream()
+                        .anyMatch(store -> isInUse(next.stores().get(store)));
+    }
+
+    /** Until its fill ends, a store that only materializes an operator lacks rows that the output has. */
+    private boolean isBehindUnfinishedStore(TableOutput output) {
+        return before.fill()
+                .filter(former -> !Collections.disjoint(former.fill().quiet(), output.stores()))
+                .filter(former -> !new FillOffsets(facts.committed().get()).isFinished(former, facts.existing()))
+                .isPresent();
+    }
+
+    /** A restore does not know the topology that follows it, so its keys also go to the outputs that their store has now. */
+    private void carryOver(Correction owed) {
+        Set<String> outputs = new HashSet<>();
+        paths.forEach((name, path) -> {
+            boolean follows = owed.kind() == Correction.Kind.NOTED
+                    && Sets.union(path.stores(), path.buffers()).contains(owed.store())
+                    && (path.obstacle().isEmpty() || owed.outputs().isEmpty());
+            if ((follows || owed.outputs().contains(name)) && canTakeKeys(name, path, owed.store(), owed.layout())) {
+                outputs.add(name);
+            }
+        });
+        if (!outputs.isEmpty()) {
+            corrections.add(owed.withOutputs(outputs));
+        }
+    }
+
+    private TableOutput describe(OutputPath path) {
+        return new TableOutput(
+                path.stores(),
+                path.buffers(),
+                (int) path.tables().stream()
+                        .filter(table -> table.isDerived() && table.store().isEmpty())
+                        .count(),
+                path.streams().stream()
+                        .map(stream -> Objects.requireNonNull(ancestries.get(stream.node()))
+                                .operators())
+                        .sorted()
+                        .collect(Collectors.joining(",")),
+                path.obstacle(),
+                true,
+                false);
+    }
+
+    /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */
+    private Optional<TableOutput> infer(String name, OutputPath path, TableOutput now) {
+        boolean isNew = facts.topology().outputs(facts.applicationId()).contains(name)
+                && before.topics()
+                        .filter(topics ->
+                                topics.isComplete() && !topics.outputs().contains(name))
+                        .isPresent()
+                && before.stores().values().stream()
+                        .noneMatch(store -> store.outputs().contains(name));
+        if (isNew) {
+            return Optional.empty();
+        }
+        Map<String, StoreRecord> writers = Maps.filterValues(
+                before.stores(), store -> isInUse(store) && store.outputs().contains(name));
+        Set<String> removed = new TreeSet<>(
+                Sets.filter(writers.keySet(), store -> !isInUse(next.stores().get(store))));
+        Set<String> added =
+                Sets.filter(now.stores(), store -> !isInUse(before.stores().get(store)));
+        if (removed.isEmpty() || added.isEmpty()) {
+            return Optional.of(now);
+        }
+        writers.values().forEach(store -> Ancestry.in(store).ifPresent(its -> removed.removeAll(its.stores())));
+        if (removed.size() != 1 || added.size() != 1) {
+            warn(name, "no single store is known to have preceded " + added);
+            return Optional.of(now);
+        }
+        return Optional.of(new TableOutput(
+                Sets.union(Sets.difference(now.stores(), added), removed),
+                now.buffers(),
+                now.steps(),
+                now.operators(),
+                path.obstacle(),
+                true,
+                false));
+    }
+
+    private void checkNew(String name, OutputPath path) {
+        boolean isMirror = path.obstacle().equals(Optional.of(TableOutput.Obstacle.DATABASE)); // it fills itself
+        if (!isMirror && !isFilled(path) && hasRows(path)) {
+            warned.add(name);
+            report.warning("output " + name
+                    + " is not filled: it is new, and gets the existing rows and open windows of its table"
+                    + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
+                    + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.REMEDY));
+        }
+    }
+
+    private void compare(String name, OutputPath path, TableOutput former, TableOutput now) {
+        boolean hasSameStores = former.stores().equals(now.stores());
+        boolean hasOtherOperators = hasSameStores
+                ? former.steps() != now.steps()
+                : !former.operators().equals(now.operators());
+        boolean mayDiffer = hasOtherOperators
+                || former.isOutdated()
+                || !former.isWritten()
+                || before.corrections().outputs().contains(name);
+        Set<String> unsent = mayDiffer ? Sets.intersection(now.stores(), fill.quiet()) : Set.of();
+        if (!former.isWritten()
+                && (former.isOutdated()
+                        || !Sets.difference(fill.targets(), fill.quiet()).containsAll(now.stores())
+                        || !before.stores().keySet().containsAll(former.stores()))) {
+            warn(name, "the application has run without it");
+        }
+        if (isFilled(path) || !unsent.isEmpty()) {
+            // A store that is rebuilt under its name retracts its own rows, but only through the present operators.
+            replace(
+                    name,
+                    path,
+                    former,
+                    hasOtherOperators || former.isOutdated()
+                            ? former.stores()
+                            : Sets.difference(former.stores(), now.stores()),
+                    unsent);
+        } else if ((hasOtherOperators || !hasSameRows(former, now)) && !isRestoredInstead(former, now)) {
+            warned.add(name);
+            report.warning(
+                    "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
+                            + ": the operators or stores before it have changed, and no table is rebuilt. "
+                            + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.REMEDY));
+        }
+    }
+
+    private void replace(String name, OutputPath path, TableOutput former, Set<String> replaced, Set<String> unsent) {
+        if (former.obstacle().isPresent()) {
+            if (!former.stores().equals(path.stores()) || !replaced.isEmpty() || !unsent.isEmpty()) {
+                warn(
+                        name,
+                        "the rows of " + former.stores() + " are replaced, and "
+                                + former.obstacle().get().text());
+            }
+            return;
+        }
+        renewed.add(name);
+        if (isFilled(path) && isBehindUnfinishedStore(former)) {
+            warn(name, "the rows of " + former.stores() + " are replaced before their fill has ended");
+        }
+        // A restore has noted the keys of a store that the record lacks.
+        Maps.filterKeys(before.stores(), replaced::contains).forEach((store, old) -> {
+            if (!facts.existing().contains(old.topic())) {
+                warn(name, "the changelog of its former store " + store + " was deleted");
+            } else if (canTakeKeys(name, path, store, KeyLayout.of(old))) {
+                add(Correction.Kind.REPLACED, store, old, name, followedEnds(old, former));
+            }
+        });
+        Maps.filterKeys(next.stores(), unsent::contains).forEach((store, quiet) -> {
+            if (canTakeKeys(name, path, store, KeyLayout.of(quiet))) {
+                add(Correction.Kind.UNSENT, store, quiet, name, Map.of());
+            }
+        });
+    }
+
+    /** Returns the offsets below which an output has had the deletions of a store. */
+    private Map<TopicPartition, Long> followedEnds(StoreRecord store, TableOutput output) {
+        if (output.isOutdated() || !output.buffers().isEmpty()) {
+            return Map.of();
+        }
+        return store.hasOwnChangelog()
+                ? facts.topics().endOffsets(partitionsOf(store))
+                : Maps.transformValues(facts.committed().get(), OffsetAndMetadata::offset);
+    }
+
+    private void add(
+            Correction.Kind kind, String name, StoreRecord store, String output, Map<TopicPartition, Long> ends) {
+        Map<Integer, Correction.Range> ranges = new HashMap<>();
+        partitionsOf(store)
+                .forEach(partition ->
+                        ranges.put(partition.partition(), new Correction.Range(0, ends.getOrDefault(partition, 0L))));
+        corrections.add(new Correction(kind, name, KeyLayout.of(store), Set.of(output), store.topic(), ranges));
+    }
+
+    private List<TopicPartition> partitionsOf(StoreRecord store) {
+        int count = facts.topics()
+                .partitionCounts(Set.of(store.topic()))
+                .getOrDefault(store.topic(), KeyLayout.of(store).partitions());
+        return IntStream.range(0, count)
+                .mapToObj(number -> new TopicPartition(store.topic(), number))
+                .toList();
+    }
+
+    /** Returns whether an output's table can say which keys of a store are valid, and warns otherwise. */
+    private boolean canTakeKeys(String name, OutputPath path, String store, KeyLayout layout) {
+        boolean isOwn = path.stores().contains(store) || path.buffers().contains(store);
+        String obstacle;
+        if (path.obstacle().isPresent()) {
+            obstacle = path.obstacle().get().text();
+        } else if (!(isOwn ? Set.of(store) : path.stores())
+                .stream()
+                        .map(next.stores()::get)
+                        .allMatch(present ->
+                                present != null && KeyLayout.of(present).matches(layout))) {
+            obstacle = "its table now has other keys or partitions";
+        } else if (!isOwn && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
+            obstacle = "a store before it starts empty or drops old windows";
+        } else {
+            return true;
+        }
+        warn(name, "the rows of store " + store + " are replaced, and " + obstacle);
+        return false;
+    }
+
+    private boolean lacksEarlierRows(TableOperator table) {
+        return !table.isDerived()
+                && table.store()
+                        .filter(name -> {
+                            StoreRecord store = next.stores().get(name);
+                            return store == null
+                                    || store.isOfWindowedAggregation()
+                                    || (!isInUse(before.stores().get(name))
+                                            && !store.inputs().containsKey(store.topic()));
+                        })
+                        .isPresent();
+    }
+
+    private boolean isFilled(OutputPath path) {
+        var names = new FillPlan(facts.topology(), Fill.NONE);
+        return Stream.concat(path.stores().stream(), path.streams().stream().map(names::nameOf))
+                .anyMatch(Sets.difference(fill.targets(), fill.quiet())::contains);
+    }
+
+    /** Returns whether each store that is new to an output only stands at another place on its way, or is read from the same topic. */
+    private boolean hasSameRows(TableOutput former, TableOutput now) {
+        Collection<StoreRecord> old =
+                Maps.filterKeys(before.stores(), former.stores()::contains).values();
+        return former.stores().isEmpty()
+                || Maps.filterKeys(next.stores(), Sets.difference(now.stores(), former.stores())::contains)
+                        .entrySet()
+                        .stream()
+                        .allMatch(added -> fill.quiet().contains(added.getKey())
+                                || old.stream()
+                                        .anyMatch(store -> store.topic()
+                                                        .equals(added.getValue().topic())
+                                                || Ancestry.in(store)
+                                                        .filter(its ->
+                                                                its.stores().contains(added.getKey()))
+                                                        .isPresent()));
+    }
+
+    /** Returns whether a restore has removed all former stores and brought back the present ones. It has then noted all keys. */
+    private boolean isRestoredInstead(TableOutput former, TableOutput now) {
+        return former.obstacle().isEmpty()
+                && former.stores().stream()
+                        .noneMatch(store -> isInUse(before.stores().get(store)))
+                && now.stores().stream()
+                        .allMatch(store -> before.corrections().all().stream()
+                                .anyMatch(owed ->
+                                        owed.outputs().isEmpty() && owed.store().equals(store)));
+    }
+
+    private boolean hasRows(OutputPath path) {
+        return hasConsumedInput(path)
+                && tablesBefore(path)
+                        .anyMatch(table -> table.kind() == TableOperator.Kind.SOURCE
+                                || table.store()
+                                        .filter(store -> isInUse(before.stores().get(store)))
+                                        .isPresent());
+    }
+
+    private boolean hasConsumedInput(OutputPath path) {
+        return !Collections.disjoint(
+                new Flow(facts.topology()).to(Set.of(path.sink())),
+                facts.consumed().keySet());
+    }
+
+    private Stream<TableOperator> tablesBefore(OutputPath path) {
+        return path.streams().stream().flatMap(stream -> tables.before(stream).stream());
+    }
+
+    private static boolean isInUse(@Nullable StoreRecord store) {
+        return store != null && store.isStore() && !store.isOrphaned();
+    }
+
+    private void warn(String name, String cause) {
+        if (warned.add(name)) {
+            report.warning(TableOutput.warning(name, cause));
+        }
+    }
+}

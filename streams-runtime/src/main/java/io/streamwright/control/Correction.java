@@ -1,0 +1,73 @@
+package io.streamwright.control;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keys of one store for which some outputs may have other rows than their tables.
+ *
+ * @param store it need not exist any more
+ * @param outputs empty until the next start if a restore does not know them
+ * @param topic has the keys
+ * @param ranges where it has them, by the partition of the store
+ */
+public record Correction(
+        Kind kind, String store, KeyLayout layout, Set<String> outputs, String topic, Map<Integer, Range> ranges) {
+    public Correction {
+        outputs = ImmutableSortedSet.copyOf(outputs);
+        ranges = ImmutableSortedMap.copyOf(ranges);
+    }
+
+    /** The names of the constants are stored. */
+    public enum Kind {
+        /** A restore has noted the keys, all in one partition. */
+        NOTED,
+        /** The keys are in the changelog of a store that no longer feeds the outputs. Those get its successor's rows otherwise. */
+        REPLACED,
+        /** The keys are in the changelog of a store that is filled without a record for the outputs. */
+        UNSENT
+    }
+
+    /** In a changelog, the records behind the range count too, since compaction can replace those in it. */
+    public record Range(long startOffset, long endOffset) {}
+
+    public TopicPartition keysOf(int partition) {
+        return new TopicPartition(topic, kind == Kind.NOTED ? 0 : partition);
+    }
+
+    public Correction withOutputs(Set<String> others) {
+        return new Correction(kind, store, layout, others, topic, ranges);
+    }
+
+    String toLine() {
+        return Fields.join(
+                        kind,
+                        store,
+                        layout.type(),
+                        layout.windowBytes(),
+                        layout.partitions(),
+                        String.join(",", layout.placedBy()),
+                        String.join(",", outputs),
+                        topic)
+                + Fields.each(
+                        ranges.entrySet(),
+                        range -> Fields.join(range.getKey(), range.getValue().startOffset, range.getValue().endOffset));
+    }
+
+    static Correction parse(Fields line) {
+        Map<Integer, Range> ranges = new HashMap<>();
+        line.groupsFrom(8, 3)
+                .forEach(range -> ranges.put(range.integer(0), new Range(range.number(1), range.number(2))));
+        return new Correction(
+                Kind.valueOf(line.text(0)),
+                line.text(1),
+                new KeyLayout(line.text(2), line.integer(3), line.integer(4), Set.copyOf(line.list(5))),
+                Set.copyOf(line.list(6)),
+                line.text(7),
+                ranges);
+    }
+}

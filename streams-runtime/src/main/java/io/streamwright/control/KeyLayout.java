@@ -1,0 +1,44 @@
+package io.streamwright.control;
+
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
+import io.streamwright.topology.RowKind;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The format and placement of a store's keys. A task that looked up a key of another layout would take a valid row for deleted.
+ *
+ * @param type the name of Kafka's serde; empty for any other
+ * @param windowBytes the length of the window that the store adds to a key
+ * @param placedBy the topics that have each key in the same partition as the store, and {@value #HASH} if the default partitioner has
+ */
+public record KeyLayout(String type, int windowBytes, int partitions, Set<String> placedBy) {
+    private static final String HASH = "#";
+
+    public KeyLayout {
+        placedBy = ImmutableSortedSet.copyOf(placedBy);
+    }
+
+    public static KeyLayout of(StoreRecord store) {
+        Optional<Partitioning> rows = store.partitioning();
+        Set<String> topics =
+                rows.map(Partitioning::keyedBy).orElse(store.inputs().keySet());
+        boolean isHashed = !store.sources().containsAll(topics)
+                && rows.filter(known -> known.owner() == Partitioning.Owner.KEY && known.windowBytes() == 0)
+                        .isPresent();
+        return new KeyLayout(
+                store.serdes().type(RecordedSerdes.keyField(RowKind.TABLE, "")),
+                rows.map(known -> known.kind().windowBytes()).orElse(0),
+                store.inputs().values().stream().reduce(0, Math::max),
+                isHashed ? Sets.union(topics, Set.of(HASH)) : topics);
+    }
+
+    public boolean matches(KeyLayout other) {
+        return (type.equals(other.type) || type.isEmpty() || other.type.isEmpty())
+                && windowBytes == other.windowBytes
+                && partitions == other.partitions
+                && !Collections.disjoint(placedBy, other.placedBy);
+    }
+}

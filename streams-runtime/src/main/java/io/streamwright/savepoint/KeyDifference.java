@@ -1,0 +1,94 @@
+package io.streamwright.savepoint;
+
+import com.google.common.primitives.Longs;
+import io.streamwright.change.correct.StaleKey;
+import io.streamwright.log.LogRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Bytes;
+
+/** Finds the keys whose rows differ between a store and its savepoint, in bounded memory. Confined to one thread. */
+final class KeyDifference {
+    private static final List<Side> SIDES = List.of(Side.values());
+
+    private final DraftDirectory scratch;
+
+    /** Each record has its side as the offset, and the hash of its value. */
+    private final RecordFile.Writer rows;
+
+    KeyDifference(DraftDirectory scratch) {
+        this.scratch = scratch;
+        this.rows = scratch.newFile();
+    }
+
+    enum Side {
+        /** The outputs have had this row. */
+        FORMER,
+        SAVED,
+        /** The key counts as different, whatever its rows. */
+        DOUBTFUL
+    }
+
+    /** Adds a changelog record. Of each key and side, the last one counts. */
+    void add(Side side, LogRecord row) {
+        if (row.key() != null) {
+            rows.add(new LogRecord(
+                    SIDES.indexOf(side),
+                    row.timestamp(),
+                    row.key(),
+                    Longs.toByteArray(StaleKey.hashOf(row.value())),
+                    row.headers()));
+        }
+    }
+
+    /** Returns the notes of the keys that differ. */
+    RecordFile finish() {
+        RecordFile all = rows.finish();
+        RecordFile.Writer notes = scratch.newFile();
+        List<RecordFile> buckets = Compaction.spread(all, all.sizeBytes(), scratch, row -> row);
+        scratch.delete(all);
+        for (RecordFile bucket : buckets) {
+            Map<Bytes, Sides> keys = new LinkedHashMap<>();
+            bucket.forEach(
+                    scratch.path(),
+                    row -> keys.computeIfAbsent(Bytes.wrap(row.key()), any -> new Sides())
+                            .add(row));
+            keys.forEach((key, sides) -> sides.ifDifferent(key).ifPresent(stale -> notes.add(stale.toNote())));
+            scratch.delete(bucket);
+        }
+        return notes.finish();
+    }
+
+    /** The rows of one key. */
+    private static final class Sides {
+        private OptionalLong former = OptionalLong.empty();
+        private long saved = StaleKey.hashOf(null);
+        private boolean isDoubtful;
+        private long timestamp;
+        private Header[] headers = LogRecord.NO_HEADERS;
+
+        void add(LogRecord row) {
+            long value = Longs.fromByteArray(Objects.requireNonNull(row.value()));
+            timestamp = Math.max(timestamp, row.timestamp());
+            headers = row.headers();
+            switch (SIDES.get((int) row.offset())) {
+                case FORMER -> former = OptionalLong.of(value);
+                case SAVED -> saved = value;
+                case DOUBTFUL -> isDoubtful = true;
+            }
+        }
+
+        Optional<StaleKey> ifDifferent(Bytes key) {
+            long value = former.orElse(StaleKey.hashOf(null));
+            return isDoubtful || value != saved
+                    ? Optional.of(new StaleKey(
+                            0, key.get(), headers, timestamp, isDoubtful ? former : OptionalLong.of(value)))
+                    : Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,346 @@
+package io.streamwright.savepoint;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.correct.StaleKey;
+import io.streamwright.control.Correction;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
+import io.streamwright.control.KeyLayout;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.control.TableOutput;
+import io.streamwright.control.TableOutput.Obstacle;
+import io.streamwright.log.LogErrors;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.Refusals;
+import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
+import io.streamwright.loop.Clock;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes the keys that the tasks must correct in the outputs after a restore. An obstacle is a warning, and never stops the restore.
+ *
+ * <p><b>Invariant: an output differs from its table only in the keys of the recorded corrections.</b> So those are recorded with the
+ * restore's mark, before any changelog is deleted, and include the ones that were still owed. Confined to one thread.
+ */
+final class RestoredOutputs implements AutoCloseable {
+    private final Savepoint savepoint;
+    private final RestorePlan plan;
+    private final StoppedApplication target;
+    private final Deployment before;
+    private final Map<String, StoreRecord> formerStores;
+    private final Map<String, StoreRecord> savedStores;
+    private final TopicPartition notes;
+    private final List<Correction> recorded = new ArrayList<>();
+    private final List<Unwritten> unwritten = new ArrayList<>();
+
+    /** The first cause for each output that is not corrected. */
+    private final Map<String, String> uncorrected = new TreeMap<>();
+
+    /** Null until it is needed, since it has a temporary directory. */
+    private @Nullable StoreComparison comparison;
+
+    private long writtenBelow;
+
+    RestoredOutputs(Savepoint savepoint, RestorePlan plan) {
+        this.savepoint = savepoint;
+        this.plan = plan;
+        this.target = plan.inventory.application();
+        this.before = plan.inventory.deployment();
+        this.formerStores = StoreComparison.inUse(before.stores());
+        this.savedStores = StoreComparison.inUse(savepoint.manifest.deployment());
+        this.notes = new TopicPartition(StaleKey.topicOf(target.id()), 0);
+    }
+
+    /** Finds the keys, and changes nothing in the log. */
+    void compare(RepairMark.Command command, Consumer<String> progress) {
+        Entry.Corrections owed = before.corrections();
+        owed.all().forEach(this::carryOver);
+        owed.uncorrected()
+                .forEach(output -> uncorrected.put(output, "the interrupted restore could not note its keys"));
+        Optional<RepairMark> mark = plan.inventory.mark();
+        boolean hasSameRows = command == RepairMark.Command.RESCALE
+                || mark.equals(Optional.of(new RepairMark(RepairMark.Command.RESCALE, savepoint.manifest.createdMs())));
+        if (hasSameRows || owed.savepoint().equals(fingerprint()) || !knowsFormerState()) {
+            return;
+        }
+        if (mark.isPresent()) {
+            warn(
+                    before.outputNames(),
+                    "another command was interrupted, and may have deleted the rows to compare with");
+        }
+        for (String store : Sets.union(formerStores.keySet(), savedStores.keySet())) {
+            if (!outputsOf(store).isEmpty()) {
+                progress.accept("comparing store " + store + " with the savepoint");
+                attempt(outputsOf(store), () -> compare(store));
+            }
+        }
+        warn(
+                Maps.filterValues(described(), output -> output.obstacle().equals(Optional.of(Obstacle.UNLOGGED)))
+                        .keySet(),
+                Obstacle.UNLOGGED.text());
+        before.fill()
+                .ifPresent(running -> running.fill()
+                        .quiet()
+                        .forEach(store -> warn(outputsOf(store), "store " + store + " was still being filled")));
+    }
+
+    private boolean knowsFormerState() {
+        return !formerStores.isEmpty() || before.outputs().isPresent();
+    }
+
+    /** An edit keeps the time of its savepoint. */
+    private String fingerprint() {
+        Hasher hash = Hashing.farmHashFingerprint64().newHasher().putLong(savepoint.manifest.createdMs());
+        savepoint.manifest.files().forEach(file -> hash.putLong(file.checksum()));
+        return hash.hash().toString();
+    }
+
+    private void carryOver(Correction owed) {
+        if (!plan.changedTopics().contains(owed.topic())) {
+            recorded.add(owed);
+            return;
+        }
+        attempt(owed.outputs(), () -> {
+            requireRows(owed.topic());
+            add(
+                    owed.store(),
+                    owed.layout(),
+                    owed.outputs(),
+                    Maps.toMap(owed.ranges().keySet(), number -> comparison().keysIn(owed.keysOf(number))));
+        });
+    }
+
+    private void compare(String name) {
+        StoreRecord former = formerStores.get(name);
+        StoreRecord saved =
+                savedStores.containsKey(name) ? savedStores.get(name).copied(plan::newName) : former;
+        KeyLayout layout = KeyLayout.of(Objects.requireNonNull(saved));
+        int formerPartitions =
+                former == null ? layout.partitions() : KeyLayout.of(former).partitions();
+        List<Integer> partitions = IntStream.range(0, Math.max(formerPartitions, layout.partitions()))
+                .boxed()
+                .toList();
+        if (former != null && former.hasOwnChangelog() && plan.inventory.mark().isEmpty()) {
+            requireRows(former.topic());
+        }
+        if (savedStores.containsKey(name)
+                && saved.hasOwnChangelog()
+                && !savepoint.manifest.changelogs().containsKey(name)) {
+            warn(outputsOf(name), "store " + name + " starts empty");
+            return;
+        }
+        if (former != null && !KeyLayout.of(former).matches(layout)) {
+            if (comparison().differences(name, partitions).records() > 0) {
+                warn(outputsOf(name), "store " + name + " gets other rows, and also other keys or partitions");
+            }
+            return;
+        }
+        Map<Integer, RecordFile> files =
+                Maps.toMap(partitions, number -> comparison().differences(name, List.of(number)));
+        if (files.values().stream().allMatch(file -> file.records() == 0)) {
+            return;
+        }
+        Map<String, TableOutput> own = describedOf(name);
+        own.forEach((output, its) -> its.obstacle()
+                .ifPresent(obstacle ->
+                        warn(Set.of(output), "store " + name + " gets other rows, and " + obstacle.text())));
+        Set<String> correctable =
+                Maps.filterValues(own, output -> output.obstacle().isEmpty()).keySet();
+        if (own.isEmpty() && !savedStores.containsKey(name)) {
+            warn(outputsOf(name), "the savepoint lacks store " + name);
+        }
+        if (own.isEmpty() || !correctable.isEmpty()) {
+            add(name, layout, correctable, files);
+        }
+    }
+
+    private void requireRows(String changelog) {
+        if (target.partitionsOf(Set.of(changelog)).isEmpty()) {
+            throw new SavepointException("topic " + changelog + " was deleted");
+        }
+        if (!plan.isDryRun()) {
+            try {
+                target.awaitTransactions(Set.of(changelog));
+            } catch (TimeoutException hanging) {
+                throw new SavepointException("topic " + changelog + " has a transaction that does not end", hanging);
+            }
+        }
+    }
+
+    private void add(String store, KeyLayout layout, Set<String> outputs, Map<Integer, RecordFile> files) {
+        unwritten.add(new Unwritten(store, layout, outputs, Maps.filterValues(files, file -> file.records() > 0)));
+    }
+
+    /** A database sink has its own check after a restore. */
+    private Map<String, TableOutput> described() {
+        return Maps.filterValues(
+                before.outputs().orElse(Map.of()),
+                output -> output.isWritten() && !output.obstacle().equals(Optional.of(Obstacle.DATABASE)));
+    }
+
+    private Map<String, TableOutput> describedOf(String store) {
+        return Maps.filterValues(
+                described(), output -> output.storesAndBuffers().contains(store));
+    }
+
+    /** Returns the outputs that may have the rows of a store. If they are not described, the next start chooses among them. */
+    private Set<String> outputsOf(String name) {
+        boolean isOwed = before.corrections().all().stream()
+                .anyMatch(owed -> owed.store().equals(name) && owed.outputs().isEmpty());
+        if (!describedOf(name).isEmpty()
+                || (before.outputs().isPresent() && formerStores.containsKey(name) && !isOwed)) {
+            return describedOf(name).keySet();
+        }
+        return Optional.ofNullable(formerStores.get(name))
+                .or(() -> Optional.ofNullable(savedStores.get(name)))
+                .map(store -> Set.copyOf(Sets.difference(store.outputs(), plan.changedTopics())))
+                .orElse(Set.of());
+    }
+
+    private StoreComparison comparison() {
+        if (comparison == null) {
+            Path name = Path.of(
+                    System.getProperty("java.io.tmpdir"), "streamwright-restore-" + target.id() + "-" + fingerprint());
+            comparison = new StoreComparison(savepoint, plan, new DraftDirectory(name));
+        }
+        return comparison;
+    }
+
+    /** A restore is also the remedy for a changelog that is damaged or offline. */
+    private void attempt(Set<String> outputs, Runnable work) {
+        try {
+            work.run();
+        } catch (InterruptException interrupt) {
+            throw interrupt;
+        } catch (KafkaException failure) {
+            warnOf(failure, outputs);
+        }
+    }
+
+    private void warnOf(KafkaException failure, Set<String> outputs) {
+        warn(outputs, "its keys cannot be noted (" + Causes.message(failure) + ")");
+    }
+
+    /** Writes the notes, and returns the entry that goes with the restore's mark. */
+    Entry.Corrections write(Appender appender) {
+        for (Unwritten keys : unwritten) {
+            try {
+                write(keys, appender);
+            } catch (SavepointException | ApiException failure) {
+                if (!(failure instanceof SavepointException || isRefusal(failure))) {
+                    throw failure; // no state has changed yet
+                }
+                warnOf(failure, keys.outputs.isEmpty() ? outputsOf(keys.store) : keys.outputs);
+            }
+        }
+        return new Entry.Corrections(0, recorded, fingerprint(), uncorrected.keySet());
+    }
+
+    static boolean isRefusal(KafkaException failure) {
+        return LogErrors.isDenied(failure) || Refusals.isRefusal(failure) || LogErrors.rejectsOneRecord(failure);
+    }
+
+    private void write(Unwritten keys, Appender appender) {
+        TopicCreation creation = plan.repair.creation();
+        // The application's settings could make the keys expire.
+        Map<String, String> settings = new HashMap<>(new InternalTopicSettings(creation.common()).repartition());
+        settings.putAll(Map.of(
+                TopicConfig.RETENTION_MS_CONFIG,
+                "-1",
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                TopicConfig.CLEANUP_POLICY_DELETE));
+        creation.createIfMissing(new TopicSpec(notes.topic(), 1, settings));
+        var acls = new Preflight(target, Set.of(), SavepointException::new);
+        acls.need(notes.topic(), AclOperation.WRITE);
+        if (!acls.missingAcls().isEmpty()) {
+            throw new SavepointException("this user lacks WRITE on topic " + notes.topic());
+        }
+        Map<Integer, Correction.Range> ranges = new HashMap<>();
+        keys.files.forEach((number, file) -> {
+            long startOffset = Math.max(
+                    writtenBelow,
+                    Objects.requireNonNull(
+                            target.log().topics().endOffsets(Set.of(notes)).get(notes)));
+            writtenBelow = appender.append(
+                    visitor -> file.forEach(
+                            comparison().scratch().path(),
+                            note -> visitor.accept(new LogRecord(
+                                    0, Clock.system().nowMs(), note.key(), note.value(), note.headers()))),
+                    file.records(),
+                    notes);
+            ranges.put(number, new Correction.Range(startOffset, writtenBelow));
+        });
+        recorded.add(
+                new Correction(Correction.Kind.NOTED, keys.store, keys.layout, keys.outputs, notes.topic(), ranges));
+    }
+
+    /** Adds the outputs and their corrections to the restored deployment record. An output that is not written has lost its orphaned store. */
+    Deployment addTo(Deployment restored) {
+        return before.outputs()
+                .map(all -> restored.withOutputs(
+                        Maps.transformValues(all, output -> output.isWritten() ? output : output.with(false, true))))
+                .orElse(restored)
+                .withCorrections(Entry.Corrections.of(recorded));
+    }
+
+    private void warn(Set<String> outputs, String cause) {
+        outputs.forEach(output -> uncorrected.putIfAbsent(output, cause));
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        unwritten.forEach(keys -> lines.add("correct up to "
+                + keys.files.values().stream().mapToLong(RecordFile::records).sum() + " keys of store " + keys.store
+                + " in its outputs, once the application has caught up"));
+        uncorrected.forEach((output, cause) -> lines.add("WARNING: " + TableOutput.warning(output, cause)));
+        if (!knowsFormerState() && !plan.shadow.isShadow()) {
+            new Deployment(savepoint.manifest.deployment(), Map.of())
+                    .outputNames()
+                    .forEach(output -> lines.add("output " + output + " is not corrected, since application "
+                            + target.id() + " has no recorded state to compare with: it gets only later updates"));
+        }
+        return lines;
+    }
+
+    @Override
+    public void close() {
+        if (comparison != null) {
+            comparison.scratch().close();
+        }
+    }
+
+    /** Commits records to a partition. */
+    interface Appender {
+        /** Returns the offset behind the last record. */
+        long append(Consumer<Consumer<LogRecord>> records, long count, TopicPartition partition);
+    }
+
+    private record Unwritten(String store, KeyLayout layout, Set<String> outputs, Map<Integer, RecordFile> files) {}
+}

@@ -1,0 +1,88 @@
+package io.streamwright.savepoint;
+
+import com.google.common.collect.Maps;
+import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.savepoint.KeyDifference.Side;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Compares the stores that a restore replaces with those of its savepoint. A store that is missing or orphaned has no rows. */
+record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scratch) {
+    static Map<String, StoreRecord> inUse(Map<String, StoreRecord> records) {
+        return Maps.filterValues(records, store -> store.isStore() && !store.isOrphaned());
+    }
+
+    /** Returns the notes of the keys that differ in some partitions. After an interrupted command, all saved keys count as such. */
+    RecordFile differences(String name, List<Integer> partitions) {
+        boolean isWhole = plan.inventory.mark().isEmpty();
+        StoreRecord former =
+                isWhole ? inUse(plan.inventory.deployment().stores()).get(name) : null;
+        StoreRecord saved = inUse(savepoint.manifest.deployment()).get(name);
+        Optional<SavedTopic> changelog = Optional.ofNullable(saved)
+                .map(any -> savepoint.manifest.changelogs().get(name));
+        boolean hasSameTopic = former != null && saved != null && former.topic().equals(saved.topic());
+        var keys = new KeyDifference(scratch);
+        for (int number : partitions) {
+            changelog
+                    .flatMap(topic -> topic.partition(number))
+                    .ifPresent(rows -> rows.file()
+                            .forEach(
+                                    savepoint.directory(), row -> keys.add(isWhole ? Side.SAVED : Side.DOUBTFUL, row)));
+            if (former != null && former.hasOwnChangelog()) {
+                scan(new TopicPartition(former.topic(), number), 0, row -> keys.add(Side.FORMER, row));
+            } else if (former != null) {
+                addSourceRows(new TopicPartition(former.topic(), number), hasSameTopic, keys);
+            }
+            if (saved != null && !saved.hasOwnChangelog() && !hasSameTopic) {
+                scan(new TopicPartition(saved.topic(), number), 0, row -> keys.add(Side.DOUBTFUL, row));
+            }
+        }
+        return keys.finish();
+    }
+
+    /** A table that is restored from its source differs by the records between both offsets. Compaction can have moved their keys to the end. */
+    private void addSourceRows(TopicPartition source, boolean isSaved, KeyDifference keys) {
+        long formerOffset = plan.inventory
+                .offsets()
+                .getOrDefault(source, new OffsetAndMetadata(Long.MAX_VALUE))
+                .offset();
+        long savedOffset = isSaved ? plan.inputOffsets.getOrDefault(source, 0L) : 0;
+        if (formerOffset != savedOffset) {
+            scan(source, Math.min(formerOffset, savedOffset), row -> {
+                keys.add(Side.DOUBTFUL, row);
+                if (row.offset() < formerOffset && plan.inventory.offsets().containsKey(source)) {
+                    keys.add(Side.FORMER, row);
+                }
+            });
+        }
+    }
+
+    /** Returns the notes of all keys in a partition. */
+    RecordFile keysIn(TopicPartition changelog) {
+        var keys = new KeyDifference(scratch);
+        scan(changelog, 0, row -> keys.add(Side.DOUBTFUL, row));
+        return keys.finish();
+    }
+
+    private void scan(TopicPartition partition, long fromOffset, Consumer<LogRecord> visitor) {
+        StoppedApplication target = plan.inventory.application();
+        if (!partition.topic().isEmpty()
+                && target.partitionsOf(Set.of(partition.topic())).contains(partition)) {
+            long endOffset = Objects.requireNonNull(
+                    target.log().topics().stableOffsets(Set.of(partition)).get(partition));
+            CommittedScan.scan(target.log(), partition, fromOffset, endOffset, row -> {
+                visitor.accept(row);
+                return true;
+            });
+        }
+    }
+}

@@ -1,0 +1,418 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.common.base.Splitter;
+import com.google.common.primitives.Longs;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.change.correct.StaleKey;
+import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.control.SimulatedImage;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TableJoined;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.testing.LongRuns;
+import io.streamwright.testing.TestRecord;
+import io.streamwright.testing.Warnings;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A consumer of a table's output ends with the table's rows, or the user is told. Two instances run; an order's value is its product. */
+@Tag("slow")
+final class CorrectedOutputsTest {
+    private static final RestoreOptions OVERWRITE = RestoreOptions.defaults().overwriting();
+    private static final View ORDERS = (orders, others) -> to(orders);
+
+    @TempDir(factory = InMemoryTempDir.class)
+    Path directory;
+
+    private final Properties settings = new Properties();
+    private final List<String> warnings = new ArrayList<>();
+    private SimulatedApp app;
+    private int savepoints;
+    private long timestamp;
+
+    @BeforeEach
+    void createTopics() {
+        settings.put("dsl.store.suppliers.class", AppHarness.IN_MEMORY);
+        app = new SimulatedApp(build(ORDERS), settings, directory, LongRuns.seed(1));
+        app.addInstance();
+        List.of("orders", "others").forEach(topic -> app.createTopic(topic, 2));
+        app.createTopic("out", 1);
+    }
+
+    @AfterEach
+    void close() {
+        app.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void rowInsertedAndDeletedSinceTheBackup_leavesTheOutput(String optimization) {
+        settings.put("topology.optimization", optimization);
+
+        restore(backupWithoutSecondOrder(ORDERS));
+        run(ORDERS);
+
+        assertExactly("{o1=1}");
+    }
+
+    @Test
+    void groupOfSuchARow_leavesTheOutput() {
+        View counts = counts("counts", "p");
+
+        restore(backupWithoutSecondOrder(counts));
+        run(counts);
+
+        assertExactly("{p1=1}");
+    }
+
+    @Test
+    void suchARowOnTheRightOfASuppressedJoin_isCorrectedToThePresentResult() {
+        View joined =
+                (orders, others) -> to(others.leftJoin(orders, (other, order) -> order == null ? other : other + order)
+                        .suppress(Suppressed.untilTimeLimit(Duration.ZERO, Suppressed.BufferConfig.unbounded())));
+        write("others", "o2=10");
+
+        restore(backupWithoutSecondOrder(joined));
+        run(joined);
+
+        assertExactly("{o2=10}");
+    }
+
+    @Test
+    void sessionThatMergesWhenItIsRepeated_leavesTheOutput() {
+        Serde<Windowed<String>> keys = Serdes.serdeFrom(
+                (topic, key) -> (key.key() + key.window().end()).getBytes(StandardCharsets.UTF_8),
+                (topic, bytes) -> null);
+        var builder = new StreamsBuilder();
+        builder.<String, Long>stream("orders")
+                .groupByKey()
+                .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(Duration.ofHours(1)))
+                .count()
+                .toStream()
+                .to("out", Produced.keySerde(keys));
+        Topology sessions = builder.build();
+        write("orders", "a=1");
+        run(sessions);
+        Savepoint backup = save();
+        write("orders", "a=1");
+        run(sessions);
+        write("orders", "a=1");
+
+        restore(backup);
+        run(sessions);
+
+        assertExactly("{a2=3}");
+    }
+
+    @Test
+    void rowsThatAreComputedAgain_getNoCorrection() {
+        View counts = counts("counts", "p");
+        run(counts, "o1=1");
+        Savepoint backup = save();
+        run(counts, "o2=2");
+
+        restore(backup);
+        run(counts);
+
+        assertThat(app.read("out")).extracting(TestRecord::key).containsExactly("p1", "p2", "p2");
+        assertExactly("{p1=1, p2=1}");
+    }
+
+    @Test
+    void restoreIsKilledAtEachChange_repeatKeepsTheCorrections() {
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        var changesLeft = new AtomicInteger();
+        var log = new RestrictedLog();
+        log.beforeEachChange = () -> {
+            if (changesLeft.decrementAndGet() < 0) {
+                throw new CancellationException();
+            }
+        };
+        app.wrapTools(log::around);
+
+        int attempts = 0;
+        Throwable failure;
+        do {
+            changesLeft.set(attempts++);
+            failure = catchThrowable(() -> restore(backup));
+        } while (failure instanceof CancellationException);
+        assertThat(failure).isNull();
+        run(ORDERS);
+
+        assertThat(attempts).isGreaterThan(4);
+        assertExactly("{o1=1}");
+    }
+
+    @Test
+    void secondRestoreAndRenameBeforeTheCorrections_keepThem() {
+        Savepoint backup = backupWithoutSecondOrder(counts("counts", "p"));
+
+        restore(backup);
+        restore(backup);
+        run(counts("fixed", "q"));
+
+        assertExactly("{q1=1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreOfTheStoreBeforeARename_givesTheOutputItsRowsAgain(boolean hasFinished) {
+        run(counts("counts", "p"), "o1=1");
+        Savepoint backup = save();
+        run(counts("counts", "p"), "o2=2");
+        write("orders", "o2=");
+        interrupt(counts("fixed", "q"), () -> hasFinished ? isCorrected() : table().containsKey("q1"));
+
+        restore(backup);
+        restore(backup);
+        run(counts("counts", "p"));
+
+        assertExactly("{p1=1}");
+    }
+
+    @Test
+    void userCodeBehindTheTable_getsNoCorrectionAndTheRestoreNamesItsOutput() {
+        View mapped = (orders, others) ->
+                orders.toStream().mapValues(product -> product + 1).to("out");
+
+        restore(backupWithoutSecondOrder(mapped));
+        run(mapped);
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "stream operators");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void topicForTheKeysIsDenied_restoreWarnsAndFinishes(boolean tellsOperations) {
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        RestrictedLog log = new RestrictedLog().without(StaleKey.topicOf("app")::equals, AclOperation.WRITE);
+        log.tellsOperations = tellsOperations;
+        app.wrapTools(log::around);
+
+        restore(backup);
+        run(ORDERS);
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("output out is not corrected", StaleKey.topicOf("app"));
+    }
+
+    @Test
+    void renamedForeignKeyJoin_retractsTheRowsDeletedMeanwhile() {
+        Function<String, View> prices = store -> (orders, others) -> to(orders.join(
+                others,
+                (Long product) -> "p" + product,
+                (product, price) -> price,
+                TableJoined.as("priced"),
+                Materialized.as(store)));
+        write("others", "p1=5");
+        run(prices.apply("prices"), "o1=1", "o2=1", "o3=1");
+
+        run(prices.apply("fixed"), "o2=", "o3=");
+
+        assertExactly("{o1=5}");
+        assertThat(app.read("out")).noneMatch(record -> record.key().equals("o1") && record.value() == null);
+    }
+
+    @Test
+    void renamedTwiceWithACrash_retractsTheKeysOfBothFormerStores() {
+        run(counts("first", "p"), "o1=1");
+        interrupt(counts("second", "q"), () -> table().containsKey("q1"));
+
+        run(counts("third", "r"));
+
+        assertExactly("{r1=1}");
+    }
+
+    @Test
+    void crashBetweenTwoBatches_eachKeyIsRetractedOnce() {
+        String prefix = "p".repeat(50_000);
+        run(
+                counts("first", prefix),
+                IntStream.range(0, 120)
+                        .mapToObj(number -> "o" + number + "=" + number)
+                        .toArray(String[]::new));
+        TopicPartition out = new TopicPartition("out", 0);
+        long rowsEnd = app.cluster().partition(out).endOffset();
+        interrupt(
+                counts("second", "q"),
+                () -> app.cluster().partition(out).read(rowsEnd, Integer.MAX_VALUE).records().stream()
+                        .anyMatch(record -> record.value() == null));
+
+        run(counts("second", "q"));
+
+        assertThat(table().size()).isEqualTo(120);
+        assertThat(app.read("out").stream()
+                        .filter(record -> record.value() == null)
+                        .count())
+                .isEqualTo(120);
+    }
+
+    @Test
+    void renamedAggregateOfAStream_retractsNothingAndWarns() {
+        Function<String, View> events =
+                store -> (orders, others) -> to(orders.toStream().groupByKey().count(Materialized.as(store)));
+        run(events.apply("first"), "o1=1");
+
+        run(events.apply("second"));
+
+        assertThat(table()).hasToString("{o1=1}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newFilterWithoutAStore_warnsAndTheRemedyWorks(boolean hadOutput) {
+        run(hadOutput ? ORDERS : (orders, others) -> {}, "a=1", "b=0");
+
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0)), "b=");
+        assertThat(warnings)
+                .isNotEmpty()
+                .allMatch(line -> line.contains("output out is not " + (hadOutput ? "corrected" : "filled")));
+
+        warnings.clear();
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void newJoinIntoAChosenTopic_warns() {
+        run((orders, others) -> {}, "a=1");
+
+        run((orders, others) -> orders.join(others, Long::sum).toStream().to((key, value, context) -> "out"));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output chosen-topics(orders+others) is not filled"));
+    }
+
+    /** Leaves o2 in the output, and its deletion unread. */
+    private Savepoint backupWithoutSecondOrder(View view) {
+        run(view, "o1=1");
+        Savepoint backup = save();
+        run(view, "o2=2");
+        write("orders", "o2=");
+        return backup;
+    }
+
+    private Savepoint save() {
+        return app.savepoints().create(directory.resolve("savepoint-" + savepoints++));
+    }
+
+    private void restore(Savepoint savepoint) {
+        note(app.savepoints().restore(savepoint, OVERWRITE));
+    }
+
+    private void note(List<String> lines) {
+        lines.stream().filter(line -> line.matches(".*output \\S+ is not .*")).forEach(warnings::add);
+    }
+
+    private void run(View view, String... orders) {
+        write("orders", orders);
+        run(build(view));
+    }
+
+    private void run(Topology topology) {
+        deploy(topology);
+        app.runUntil("the outputs are corrected", this::isCorrected);
+        app.runUntilQuiet(1_000);
+        app.stop(false);
+    }
+
+    private void interrupt(View view, BooleanSupplier moment) {
+        deploy(build(view));
+        app.runUntil("the moment of the crash", moment);
+        app.stop(true);
+    }
+
+    private void deploy(Topology topology) {
+        note(Warnings.of(DeploymentReport.class, () -> app.deploy(topology)));
+        app.runUntil(
+                "all tasks are assigned",
+                () -> app.instances().stream()
+                                .mapToInt(instance ->
+                                        instance.hasStarted() ? instance.tasks().size() : 0)
+                                .sum()
+                        == app.tasks().size());
+    }
+
+    private boolean isCorrected() {
+        return SimulatedImage.of(app.cluster(), "app")
+                .deployment()
+                .corrections()
+                .isEmpty();
+    }
+
+    private void write(String topic, String... rows) {
+        app.write(Arrays.stream(rows)
+                .map(Splitter.on('=')::splitToList)
+                .map(row -> new ProducerRecord<>(topic, null, timestamp++, row.get(0), Longs.tryParse(row.get(1))))
+                .toList());
+    }
+
+    private void assertExactly(String rows) {
+        assertThat(table()).hasToString(rows);
+        assertThat(warnings).isEmpty();
+    }
+
+    private Map<String, Long> table() {
+        Map<String, Long> rows = new TreeMap<>();
+        app.read("out").forEach(record -> rows.compute(record.key(), (key, former) -> record.value()));
+        return rows;
+    }
+
+    private Topology build(View view) {
+        var builder = new StreamsBuilder();
+        view.add(
+                builder.table("orders", Materialized.as("orders")), builder.table("others", Materialized.as("others")));
+        return builder.build(settings);
+    }
+
+    private static View counts(String store, String prefix) {
+        return (orders, others) -> to(orders.groupBy((order, product) -> KeyValue.pair(prefix + product, product))
+                .count(Materialized.as(store)));
+    }
+
+    private static void to(KTable<String, Long> table) {
+        table.toStream().to("out");
+    }
+
+    private interface View {
+        void add(KTable<String, Long> orders, KTable<String, Long> others);
+    }
+}
