@@ -18,6 +18,7 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -310,6 +311,26 @@ final class CorrectedOutputsTest {
         warnings.clear();
         run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
         assertExactly("{a=1}");
+    }
+
+    @Test
+    void savepointLacksTheAggregateOfAnExpiredStream_retractsNothingAndWarns() {
+        run((orders, others) -> {}, "o1=1");
+        Savepoint backup = save();
+        var builder = new StreamsBuilder();
+        to(builder.<String, Long>stream("events").groupByKey().count(Materialized.as("events")));
+        Topology counts = builder.build();
+        app.createTopic("events", 1);
+        write("events", "a=1");
+        run(counts);
+        LogTopics topics = app.cluster().topics();
+        topics.deleteRecordsBefore(topics.endOffsets(List.of(new TopicPartition("events", 0))));
+
+        restore(backup);
+        run(counts);
+
+        assertThat(table()).hasToString("{a=1}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
     }
 
     @Test

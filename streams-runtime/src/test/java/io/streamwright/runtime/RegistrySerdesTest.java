@@ -43,14 +43,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
@@ -558,7 +557,7 @@ final class RegistrySerdesTest {
         NAMES.forEach(name -> harness.write("right", "of " + name + "!", "new"));
         harness.runToEnd(join.apply("!"));
 
-        assertThat(totals()).containsAllEntriesOf(Maps.toMap(Lists.transform(NAMES, name -> name + "!"), any -> "new"));
+        assertThat(totals()).isEqualTo(Maps.toMap(Lists.transform(NAMES, name -> name + "!"), any -> "new"));
     }
 
     private void assertRekeyIsRefused(Function<String, String> change, String reason) {
@@ -635,8 +634,10 @@ final class RegistrySerdesTest {
     }
 
     private Map<String, String> totals() {
-        return harness.read("out", TEXT.deserializer()).stream()
-                .collect(Collectors.toMap(ConsumerRecord::key, ConsumerRecord::value, (first, next) -> next));
+        Map<String, String> rows = new HashMap<>();
+        harness.read("out", TEXT.deserializer())
+                .forEach(record -> rows.compute(record.key(), (key, former) -> record.value()));
+        return rows;
     }
 
     /** A handler that skips records must not get the failure. */

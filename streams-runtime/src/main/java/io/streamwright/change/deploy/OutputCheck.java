@@ -291,6 +291,8 @@ final class OutputCheck {
     /** Returns whether an output's table can say which keys of a store are valid, and warns otherwise. */
     private boolean canTakeKeys(String name, OutputPath path, String store, KeyLayout layout) {
         boolean isOwn = path.stores().contains(store) || path.buffers().contains(store);
+        boolean isKept =
+                isOwn && path.stores().stream().map(before.stores()::get).allMatch(OutputCheck::isInUse);
         String obstacle;
         if (path.obstacle().isPresent()) {
             obstacle = path.obstacle().get().text();
@@ -300,7 +302,7 @@ final class OutputCheck {
                         .allMatch(present ->
                                 present != null && KeyLayout.of(present).matches(layout))) {
             obstacle = "its table now has other keys or partitions";
-        } else if (!isOwn && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
+        } else if (!isKept && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
             obstacle = "a store before it starts empty or drops old windows";
         } else {
             return true;
