@@ -129,9 +129,8 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                         inventory.recorded(),
                         Map.of()),
                 draft);
-        if (SavedInputs.haveExpiredOffsets(manifest)) {
-            manifest = manifest.omitting(List.of("WARNING: the offsets of " + inventory.inputs()
-                    + " had expired or were set by a tool, so the stores may have some of the unread records already"));
+        if (cut.reading().offsets().isEmpty() && SavedInputs.mayHaveExpiredOffsets(manifest)) {
+            manifest = manifest.omitting(List.of(Manifest.EXPIRED));
         }
         return withRows ? SourceRows.save(manifest, inventory.application().log(), draft) : manifest;
     }

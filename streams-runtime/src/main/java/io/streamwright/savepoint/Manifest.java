@@ -57,6 +57,10 @@ record Manifest(
     /** Begins the omission of a savepoint whose user may not have seen all topics. It is stored. */
     static final String DOUBT = "WARNING: the savepoint may be incomplete, because ";
 
+    /** The omission of a savepoint that has start offsets in place of the group's. It is stored. */
+    static final String EXPIRED =
+            "WARNING: the group's offsets had expired, so the stores may have some of the unread records already";
+
     private static final byte[] MAGIC = "streamwright-savepoint\n".getBytes(UTF_8);
     private static final int FIRST_FORMAT = 1;
 

@@ -402,7 +402,7 @@ final class RestorePlan {
             Map<TopicPartition, Long> available,
             boolean isSameTopic) {
         String name = input.name();
-        boolean hasExpired = input.hasLag() && SavedInputs.haveExpiredOffsets(manifest);
+        boolean hasExpired = input.hasLag() && manifest.omissions().contains(Manifest.EXPIRED);
         if (isSameTopic && available.equals(saved) && !hasExpired) {
             inputOffsets.putAll(saved);
             lines.add("continue input " + name + " at the saved offsets");
@@ -412,7 +412,7 @@ final class RestorePlan {
                 name,
                 isSameTopic
                         ? hasExpired
-                                ? "had offsets that had expired or were set by a tool, so its records may count twice"
+                                ? "had offsets that had expired, so its records may count twice"
                                 : "no longer has the saved offsets"
                         : input.id().equals(SavedTopic.UNCONFIRMED)
                                 ? "has no id that shows whether it is the saved one"

@@ -90,10 +90,10 @@ final class SavedInputs {
     }
 
     /**
-     * Returns whether the group's offsets had expired when the savepoint was taken, so that it has the start offsets in their place. A
+     * Returns whether the group's offsets had expired when the savepoint was taken, or were set by a tool. A
      * transaction that writes a changelog also commits offsets, with metadata.
      */
-    static boolean haveExpiredOffsets(Manifest manifest) {
+    static boolean mayHaveExpiredOffsets(Manifest manifest) {
         return manifest.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .allMatch(partition -> partition.committed().metadata().isEmpty())
@@ -204,6 +204,11 @@ final class SavedInputs {
                     || Collections.disjoint(loss.stores(), readers.storesOn(loss.topic(), InputUse.RECORDS))));
         }
         List<String> warnings = new ArrayList<>();
+        if (mayHaveExpiredOffsets(manifest) && !manifest.omissions().contains(Manifest.EXPIRED)) {
+            warnings.add(
+                    "WARNING: no task has committed the saved offsets of " + Inventory.topicsOf(read.keySet())
+                            + ". Unless you had set them, they had expired, and records count twice: set them before the start");
+        }
         for (InputLoss loss : losses) {
             String finding = loss.describe() + ". Prefer a newer savepoint, or a reset if the stores hold only tables";
             warnings.add("WARNING: " + finding);

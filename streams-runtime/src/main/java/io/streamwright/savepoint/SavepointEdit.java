@@ -420,9 +420,8 @@ public final class SavepointEdit implements AutoCloseable {
     }
 
     private Map<String, Long> erase(KeyMatch key) {
-        // These copies of inputs may have the key too. Without them, a restore asks if they were needed.
-        manifest.sourceRows().values().forEach(files -> files.forEach(draft::delete));
-        manifest = manifest.withSourceRows(Map.of());
+        // The copies of inputs may have the key too. Without them, a restore asks if they were needed.
+        manifest = SourceRows.removeFrom(manifest, draft);
         Map<String, SavedTopic> described = StoreImage.topicsIn(manifest);
         List<StoreImage> images = new ArrayList<>();
         for (String name : described.keySet()) {

@@ -3,6 +3,7 @@ package io.streamwright.savepoint;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
@@ -129,6 +130,19 @@ final class SourceRows {
             return true;
         });
         return Compaction.of(file.finish(), draft);
+    }
+
+    /** Removes all such rows from a draft, also the former rows of an earlier restore. */
+    static Manifest removeFrom(Manifest manifest, DraftDirectory draft) {
+        manifest.sourceRows().values().forEach(files -> files.forEach(draft::delete));
+        Manifest rest = manifest.withSourceRows(Map.of());
+        for (String store :
+                Sets.intersection(storesIn(manifest).keySet(), manifest.edits().keySet())) {
+            String edits = RowEdits.storeOf(store);
+            rest = rest.with(
+                    edits, requireNonNull(manifest.deployment().get(edits)).orphaned());
+        }
+        return SavedEdits.withoutFinished(rest, draft);
     }
 
     /** Compares saved rows with their partition, in 16 bytes of heap for each. Visiting the result reads only the file. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
@@ -29,6 +30,7 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.shadow.ShadowSwitch;
@@ -38,9 +40,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -173,6 +178,11 @@ final class CompactedInputTest {
 
         removed.addAll(Set.of(2L, 4L));
 
+        assertThat(tool().restore(backup, OVERWRITING.dryRun()))
+                .as("the gaps may be those of transactions")
+                .anyMatch(line -> line.startsWith("WARNING: input in"));
+        ofCommands =
+                changing("stableOffsets", (partition, end) -> partition.topic().equals("in") ? (Long) end - 1 : end);
         assertAsks(backup);
         ofCommands = RestrictedLog.withUsualAcls("app").around(likeKafka);
         assertThat(tool().restore(backup, OVERWRITING)).anyMatch(line -> line.startsWith("WARNING: input in"));
@@ -212,6 +222,40 @@ final class CompactedInputTest {
             assertThatThrownBy(() -> ShadowSwitch.of(harness.settings(SHADOW)).run(AppHarness.LONG))
                     .hasMessageContaining("--accept partial-state");
         }
+    }
+
+    @Test
+    void offsetsWereSetByATool_restoreKeepsThem() throws InterruptedException {
+        runAndSave(sumOfStream());
+        harness.write("in", "bob", "3");
+        ofCommands = changing(
+                "lastCommittedOffsets|committedOffsets",
+                (partition, offset) -> new OffsetAndMetadata(((OffsetAndMetadata) offset).offset()));
+
+        assertThat(tool().restore(save(), OVERWRITING)).anyMatch(line -> line.contains("no task has committed"));
+
+        assertThat(run()).isEqualTo("23");
+    }
+
+    @Test
+    @Tag("slow")
+    void formerRowsWait_eraseRemovesThemAndTheStartNeedsNoAcl() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        harness.write("in", "bob", "21");
+        tool().restore(backup, OVERWRITING);
+
+        try (SavepointEdit edit = save().edit(directory.resolve("erased"))) {
+            edit.erase("bob", new StringSerializer());
+            assertThat(edit.commit().describe()).noneMatch(line -> line.matches("(edits|source records) .*"));
+        }
+        try (var app = new StreamsApp(
+                topology,
+                harness.settings(),
+                new RestrictedLog().without(topic -> topic.contains("-edits-")).around(likeKafka))) {
+            app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+        }
+        assertThat(total("out")).isEqualTo("121");
     }
 
     @Test
@@ -358,5 +402,19 @@ final class CompactedInputTest {
                         LogTopics.class,
                         topics,
                         (method, arguments, call) -> List.of(queries).contains(method) ? Map.of() : call.get()));
+    }
+
+    /** Changes the result of some queries for each partition. */
+    private LogProvider changing(String queries, BiFunction<TopicPartition, Object, Object> change) {
+        Proxies.Interceptor changed = (method, arguments, call) -> method.matches(queries)
+                ? Maps.transformEntries(
+                        (Map<?, ?>) call.get(), (key, value) -> change.apply((TopicPartition) key, value))
+                : call.get();
+        return Proxies.<LogProvider, LogClient>mapping(
+                LogProvider.class,
+                likeKafka,
+                "open",
+                log -> Proxies.<LogClient, LogTopics>mapping(
+                        LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, changed)));
     }
 }

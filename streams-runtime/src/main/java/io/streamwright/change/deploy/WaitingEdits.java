@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.Fill;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.store.RowEdits;
 import io.streamwright.topology.RowKind;
 import java.util.Map;
@@ -30,6 +31,14 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
                 continue;
             }
             StoreRecord edits = before.getOrDefault(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog));
+            StoreRecord table = before.get(store);
+            if (!edits.isOrphaned() && table != null && !table.hasOwnChangelog() && !mayUse(changelog)) {
+                report.warning(
+                        "store " + store + " starts without the rows that a restore has left in topic " + changelog
+                                + ". If compaction has removed them from input " + table.topic()
+                                + ", the stores behind it may become wrong: grant READ and WRITE on that topic, and restore again");
+                continue;
+            }
             if (edits.isOrphaned() || !pending.hasLiveRows(changelog, RowKind.TABLE)) {
                 continue;
             }
@@ -44,5 +53,11 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
             }
         }
         return waiting;
+    }
+
+    /** Nobody has asked for the former rows of a source table, so they must not need an ACL. */
+    private boolean mayUse(String topic) {
+        LogTopics topics = pending.log().topics();
+        return topics.names().contains(topic) && topics.mayReadAndWrite(topic);
     }
 }

@@ -169,7 +169,9 @@ public final class RetainedInput {
         if (state.equals(State.EMPTY)) {
             return isKnown() || (offset == 0 && firstGap(0, 1) == 0);
         }
+        // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
         return isKnown()
+                && (reportedCleanOffset.get().isPresent() || firstGap(endOffset - 1, endOffset) == endOffset)
                 && !readers.storesOn(partition.topic(), InputUse.RECORDS).isEmpty()
                 && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
     }
