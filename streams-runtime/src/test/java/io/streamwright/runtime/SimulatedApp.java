@@ -173,6 +173,14 @@ public final class SimulatedApp implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the records of a topic's committed transactions, including those that are compacted or still lack their marker. */
+    public List<LogRecord> committedRecords(String topic) {
+        return cluster.partitions().stream()
+                .filter(partition -> partition.name().topic().equals(topic))
+                .flatMap(partition -> partition.committed(0, partition.endOffset()).stream())
+                .toList();
+    }
+
     /** Returns the group's offsets that have their marker. */
     public Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
         return cluster.committedOffsets(id());

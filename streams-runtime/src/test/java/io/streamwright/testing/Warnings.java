@@ -3,16 +3,20 @@ package io.streamwright.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LocationAwareLogger;
 
-/** Captures the warnings of one class. Tests log only errors, and slf4j-simple has no method to change that. */
+/** Captures the warnings of one class, or of all. Tests log only errors, and slf4j-simple has no method to change that. */
 public final class Warnings {
     private Warnings() {}
 
@@ -31,6 +35,37 @@ public final class Warnings {
 
     public static List<String> infoOf(String source, Consumer<Supplier<String>> action) {
         return capture(source, "INFO", LocationAwareLogger.INFO_INT, action);
+    }
+
+    /** Passes each warning of any logger to a listener at the moment at which it is logged. */
+    public static void ofAll(Consumer<String> listener, Runnable action) {
+        Object factory = LoggerFactory.getILoggerFactory();
+        Object defaults = valueOf(LoggerFactory.getLogger(Warnings.class), "CONFIG_PARAMS");
+        Collection<?> loggers = ((Map<?, ?>) valueOf(factory, "loggerMap")).values();
+        int usual = (int) valueOf(defaults, "defaultLogLevel");
+        IntConsumer setLevel = level -> {
+            swap(defaults, "defaultLogLevel", level);
+            loggers.forEach(logger -> swapLevel((Logger) logger, level));
+        };
+        PrintStream original = System.err;
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8) {
+            @Override
+            public void println(String line) {
+                int level = line.indexOf("] WARN ");
+                if (level < 0) {
+                    original.println(line);
+                } else {
+                    listener.accept(line.substring(line.indexOf(" - ", level) + " - ".length()));
+                }
+            }
+        });
+        setLevel.accept(Math.min(usual, LocationAwareLogger.WARN_INT));
+        try {
+            action.run();
+        } finally {
+            setLevel.accept(usual);
+            System.setErr(original);
+        }
     }
 
     private static List<String> capture(String source, String name, int wanted, Consumer<Supplier<String>> action) {
@@ -52,11 +87,25 @@ public final class Warnings {
     }
 
     private static int swapLevel(Logger logger, int level) {
+        return swap(logger, "currentLogLevel", level);
+    }
+
+    private static Object valueOf(Object owner, String name) {
         try {
-            Field field = logger.getClass().getDeclaredField("currentLogLevel");
+            Field field = owner.getClass().getDeclaredField(name);
             field.setAccessible(true);
-            int before = field.getInt(logger);
-            field.setInt(logger, level);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("not a class of slf4j-simple", e);
+        }
+    }
+
+    private static int swap(Object owner, String name, int level) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            int before = field.getInt(owner);
+            field.setInt(owner, level);
             return before;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("not a logger of slf4j-simple", e);

@@ -99,19 +99,29 @@ public final class Partition {
         return entries.size();
     }
 
-    void deleteBefore(long offset) {
+    public void deleteBefore(long offset) {
         startOffset = Math.max(startOffset, offset);
     }
 
     /** Removes each stable record whose key has a later one. Only {@link #committed} still shows them. */
     void compact() {
         if (compactedOffset < stableOffset) {
-            compactedOffset = stableOffset;
-            Set<Bytes> keys = new HashSet<>();
-            for (LogRecord record : Lists.reverse(read(0, Integer.MAX_VALUE).records())) {
-                entries.get((int) record.offset()).isCompacted = !keys.add(Bytes.wrap(record.key()));
-            }
+            clean(stableOffset, false);
         }
+    }
+
+    /** Compacts the records before an offset among themselves, as the cleaner does with closed segments. */
+    public void clean(long endOffset, boolean dropsTombstones) {
+        compactedOffset = Math.max(compactedOffset, endOffset);
+        Set<Bytes> keys = new HashSet<>();
+        for (LogRecord record : Lists.reverse(read(0, Integer.MAX_VALUE).records())) {
+            entries.get((int) record.offset()).isCompacted = record.offset() < endOffset
+                    && (!keys.add(Bytes.wrap(record.key())) || (dropsTombstones && record.value() == null));
+        }
+    }
+
+    public boolean isCompacted(long offset) {
+        return entries.get((int) offset).isCompacted;
     }
 
     /** Returns the offset up to which the last compaction has gone. */

@@ -45,6 +45,7 @@ public final class SimulatedCluster {
     private Throttle throttle = (isLastPartition, ageMs) -> true;
     private boolean letsClientsWriteMarkers = true;
     private final Set<String> unreadableTopics = new HashSet<>();
+    private final Set<String> sparedTopics = new HashSet<>();
     private long purgesHeldUntilMs;
 
     /** Creates a cluster without topics. The seed decides how long messages take. */
@@ -184,10 +185,16 @@ public final class SimulatedCluster {
             Map<String, String> config =
                     topics.describe(partition.name().topic()).orElseThrow().config();
             if (config.getOrDefault("cleanup.policy", "").contains("compact")
+                    && !sparedTopics.contains(partition.name().topic())
                     && !config.containsKey("min.compaction.lag.ms")) {
                 partition.compact();
             }
         }
+    }
+
+    /** Leaves a topic to {@link Partition#clean}. */
+    public void spareFromCompaction(String topic) {
+        sparedTopics.add(topic);
     }
 
     public void deleteOffsets() {

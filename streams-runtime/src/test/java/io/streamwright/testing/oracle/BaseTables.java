@@ -2,10 +2,9 @@ package io.streamwright.testing.oracle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
@@ -14,11 +13,14 @@ import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.View.Operator;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -35,19 +37,33 @@ final class BaseTables {
 
     private static final long TICK_MS = 1_000;
 
+    private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact");
+
     private final Choices choices;
-    private final int partitions;
+
     private final WindowShape windows;
     private final List<String> keys = new ArrayList<>(Workload.KEYS);
 
     /** By topic, in the order of their timestamps. */
     private final Map<String, List<Event>> written = new TreeMap<>();
 
-    /** By table, the differences that edits have made. */
-    private final ListMultimap<String, Event> edits = ArrayListMultimap.create();
-
     private SimulatedApp app;
+    private int partitions;
     private long timeMs;
+    private boolean isWhole = true;
+
+    // These two are part of the application's state, and go back with it.
+    private List<Edit> edits = new ArrayList<>();
+
+    /** By aggregation of the stream, the timestamps of the records that were consumed before it existed. */
+    private Map<String, Set<Long>> missed = new HashMap<>();
+
+    /**
+     * An edited row.
+     *
+     * @param row has the timestamp of its key's last consumed record
+     */
+    private record Edit(String store, Event row, long difference) {}
 
     BaseTables(Choices choices) {
         this.choices = choices;
@@ -88,13 +104,20 @@ final class BaseTables {
         app = simulated;
         timeMs = app.cluster().timeline().nowMs();
         app.createTopic(WRITES, 1);
-        createIfMissing(STREAM);
+        createIfMissing(
+                STREAM, choices.has(Feature.CLEANING) && choices.dice("policy").oneIn(3));
+    }
+
+    /** Creates a table's topic. That of a versioned table must keep its history. */
+    void createIfMissing(View source) {
+        createIfMissing(source.name(), choices.has(Feature.CLEANING) && source.operator() == Operator.SOURCE);
     }
 
     /** Creates an input topic with a backlog. */
-    void createIfMissing(String topic) {
+    private void createIfMissing(String topic, boolean isCompacted) {
         if (written.putIfAbsent(topic, new ArrayList<>()) == null) {
-            app.createTopic(topic, partitions);
+            app.cluster().topics().create(new TopicSpec(topic, partitions, isCompacted ? COMPACTED : Map.of()));
+            app.cluster().spareFromCompaction(topic);
             for (String key : keys) {
                 Dice dice = choices.dice(topic + "-" + key);
                 if (!dice.oneIn(4) && choices.takes(topic + "-" + key)) {
@@ -117,6 +140,23 @@ final class BaseTables {
                 });
             }
         }
+    }
+
+    /** Changes some rows of each topic now. It prefers to delete those that were written last. */
+    void change(String step, ToLongFunction<Dice> values) {
+        written.forEach((topic, events) -> {
+            List<Event> recent = List.copyOf(events.subList(Math.max(0, events.size() - 4), events.size()));
+            for (int index = 0; index < 3; index++) {
+                Dice dice = choices.dice(step + topic + index);
+                if (choices.takes(step + "-" + topic + index)) {
+                    boolean deletes = dice.oneIn(3) && !topic.equals(STREAM) && !recent.isEmpty();
+                    write(
+                            topic,
+                            deletes ? dice.pick(recent).key() : dice.pick(keys),
+                            deletes ? null : Long.valueOf(values.applyAsLong(dice)));
+                }
+            }
+        });
     }
 
     private void write(String topic, String key, Long value) {
@@ -144,25 +184,114 @@ final class BaseTables {
                 edit.put(store, key, value);
             }
             Long old = rows.put(key, value);
-            edits.put(view.name(), new Event(key, (value == null ? 0 : value) - (old == null ? 0 : old), 0));
-            if (view.operator().readsTopic() && !hasUnreadRecord(view.name(), key)) {
-                written.get(view.name()).add(new Event(key, value, timeMs));
+            long consumedMs = consumed(view.name())
+                    .filter(record -> key.equals(new String(record.key(), UTF_8)))
+                    .mapToLong(LogRecord::timestamp)
+                    .max()
+                    .orElse(0);
+            edits.add(new Edit(
+                    view.store(),
+                    new Event(key, value, consumedMs),
+                    (value == null ? 0 : value) - (old == null ? 0 : old)));
+        }
+    }
+
+    private Stream<LogRecord> consumed(String topic) {
+        return offsetsOf(topic).entrySet().stream()
+                .flatMap(end -> app.cluster().partition(end.getKey()).committed(0, end.getValue()).stream());
+    }
+
+    private Map<TopicPartition, Long> offsetsOf(String topic) {
+        return Maps.transformValues(
+                Maps.filterKeys(app.committedOffsets(), input -> input.topic().equals(topic)),
+                OffsetAndMetadata::offset);
+    }
+
+    boolean isEdited(View view) {
+        return editsOf(view).findAny().isPresent();
+    }
+
+    private Stream<Edit> editsOf(View view) {
+        return edits.stream().filter(edit -> edit.store.equals(view.store()));
+    }
+
+    /** Returns whether a table is an aggregation of the stream that the state has never had. */
+    boolean startsEmpty(View view) {
+        return view.operator().readsStream() && !missed.containsKey(view.name());
+    }
+
+    /** Notes such an aggregation, before its first record. */
+    void started(View view) {
+        missed.put(view.name(), consumed(STREAM).map(LogRecord::timestamp).collect(Collectors.toSet()));
+    }
+
+    /** A replayed record has no batch result in a closed window, or in a sum that is younger than the record. Those filter it out. */
+    static boolean takesReplays(View view) {
+        return view.operator() == Operator.STREAM_SUM && view.name().startsWith("base");
+    }
+
+    /** Returns an action that undoes the later edits, writes and deployments. The input stays. */
+    Runnable backUp() {
+        List<Edit> savedEdits = List.copyOf(edits);
+        Map<String, Set<Long>> savedMissed = Map.copyOf(missed);
+        Runnable writes = app.cluster().partition(new TopicPartition(WRITES, 0)).backUp();
+        return () -> {
+            edits = new ArrayList<>(savedEdits);
+            missed = new HashMap<>(savedMissed);
+            writes.run();
+        };
+    }
+
+    /** Lets compaction or retention remove records that the application has consumed. */
+    void clean(Dice dice) {
+        isWhole = false;
+        for (String topic : written.keySet()) {
+            boolean isCompacted = app.cluster()
+                    .topics()
+                    .describe(topic)
+                    .orElseThrow()
+                    .config()
+                    .equals(COMPACTED);
+            if (isCompacted) {
+                boolean expires = !dice.oneIn(3);
+                app.cluster().timeline().note(topic + " is compacted, tombstones expire: " + expires);
+                offsetsOf(topic)
+                        .forEach((input, offset) ->
+                                app.cluster().partition(input).clean(offset, expires));
+            } else if (topic.equals(STREAM) && dice.oneIn(3)) {
+                app.cluster().timeline().note(topic + " expires");
+                offsetsOf(topic)
+                        .forEach((input, offset) ->
+                                app.cluster().partition(input).deleteBefore(offset));
             }
         }
     }
 
-    private boolean hasUnreadRecord(String topic, String key) {
-        byte[] bytes = key.getBytes(UTF_8);
-        var partition = new TopicPartition(topic, KeyPartitioner.partition(bytes, partitions));
-        long offset = app.committedOffsets()
-                .getOrDefault(partition, new OffsetAndMetadata(0))
-                .offset();
-        return app.cluster().partition(partition).read(offset, Integer.MAX_VALUE).records().stream()
-                .anyMatch(record -> Arrays.equals(record.key(), bytes));
+    /** Returns whether the inputs have all of their records, each in the partition of its key. */
+    boolean isWhole() {
+        return isWhole;
     }
 
-    boolean isEdited(View view) {
-        return edits.containsKey(view.name());
+    Set<String> topics() {
+        return written.keySet();
+    }
+
+    int partitions() {
+        return partitions;
+    }
+
+    void grownTo(int count) {
+        partitions = count;
+        isWhole = false;
+    }
+
+    List<String> keys() {
+        return keys;
+    }
+
+    /** Returns the timestamp of the latest record. */
+    long timeMs() {
+        return timeMs;
     }
 
     /** Writes a record to each partition that lets a suppression emit all earlier ones. */
@@ -177,16 +306,20 @@ final class BaseTables {
 
     /** Returns a table's rows, once all input is processed and a punctuation has followed. */
     Map<RowKey, Long> rowsOf(View view) {
-        if (view.operator() == Operator.WINDOWED_SUM) {
-            return windows.sum(written.get(STREAM));
-        }
         if (view.operator().readsTopic()) {
-            return Batch.map(
-                    Batch.latest(written.get(view.name())),
-                    (key, value) -> isWritten(view) ? RowWriter.rewritten(value) : value);
+            Map<RowKey, Long> rows = new HashMap<>();
+            Stream.concat(written.get(view.name()).stream(), editsOf(view).map(Edit::row))
+                    .sorted(Comparator.comparingLong(Event::timestamp))
+                    .forEachOrdered(event -> rows.compute(new RowKey(event.key()), (key, old) -> event.value()));
+            return Batch.map(rows, (key, value) -> isWritten(view) ? RowWriter.rewritten(value) : value);
         }
         List<Event> amounts = new ArrayList<>(written.get(STREAM));
-        amounts.addAll(edits.get(view.name()));
+        amounts.removeIf(event -> missed.get(view.name()).contains(event.timestamp())
+                || (Bugs.isUnusual(event.value()) && !takesReplays(view)));
+        if (view.operator() == Operator.WINDOWED_SUM) {
+            return windows.sum(amounts);
+        }
+        editsOf(view).forEach(edit -> amounts.add(new Event(edit.row.key(), edit.difference, 0)));
         amounts.addAll(RandomTopology.eventsOf(view.name(), app.read(WRITES)));
         return Maps.filterValues(Batch.sum(amounts, event -> Stream.of(new RowKey(event.key()))), sum -> sum != 0);
     }

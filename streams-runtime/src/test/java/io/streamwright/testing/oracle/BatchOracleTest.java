@@ -3,6 +3,7 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.LongRuns;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,8 @@ final class BatchOracleTest {
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
+    private static final Tally TALLY = new Tally();
+
     @Test
     void firstSeed_endsWithTheBatchResults(@TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
@@ -44,7 +48,7 @@ final class BatchOracleTest {
 
     @ParameterizedTest(name = "seed={0}{1}")
     @Tag("slow")
-    @CsvSource({"1, ''", "3, ''", "0, ',RESCALE'", "3, ',EVOLUTION'"})
+    @CsvSource({"1, ''", "3, ''", "0, ',RESCALE'"})
     @KafkaNames.OddSeeds
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -115,7 +119,9 @@ final class BatchOracleTest {
     @Tag("slow")
     @LongRuns.Only
     void liveCommands_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        requireSituations(EnumSet.complementOf(Situation.ofSwitches()), Feature.LIVE_COMMANDS, directory);
+        Set<Situation> wanted = EnumSet.complementOf(Situation.ofSwitches());
+        wanted.removeAll(Situation.ofFills());
+        requireSituations(wanted, Feature.LIVE_COMMANDS, directory);
     }
 
     @Test
@@ -128,8 +134,10 @@ final class BatchOracleTest {
     private static void requireSituations(Set<Situation> missing, Feature scenario, Path directory) throws IOException {
         for (long seed = 0; seed < 300 && !missing.isEmpty(); seed++) {
             var choices = new Choices(seed, Feature.parse("all," + scenario), any -> true);
-            assertThat(Trial.run(choices, directory, UnaryOperator.identity(), missing::remove))
+            var tally = new Tally();
+            assertThat(Trial.run(choices, directory, UnaryOperator.identity(), tally))
                     .isEmpty();
+            missing.removeAll(tally.situations());
         }
         assertThat(missing).isEmpty();
     }
@@ -159,17 +167,44 @@ final class BatchOracleTest {
         check(seed, ",SWITCH", directory);
     }
 
-    static LongStream seedsOfEvolutions() {
-        return QuickShare.seeds(4, 1_000);
+    /** Fresh seeds are left to {@code .ci/long lifetimes}. */
+    static LongStream seedsOfLifetimes() {
+        return LongRuns.seedsOr(LongStream.of(0, 1, 5));
     }
 
     @ParameterizedTest(name = "seed={0}")
     @Tag("slow")
-    @MethodSource("seedsOfEvolutions")
+    @MethodSource("seedsOfLifetimes")
     @KafkaNames.OddSeeds
-    void changingTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(seed, ",EVOLUTION", directory);
+    void lifetime_leavesConsumersWithTheBatchResults(
+            long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        check(seed, ",LIFETIME", directory);
+    }
+
+    @Test
+    @Tag("slow")
+    @LongRuns.Only
+    void lifetimes_meetEveryPairOfActions(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        var tally = new Tally();
+        Set<Object> missing =
+                Sets.union(tally.missingPairs(), Sets.difference(Situation.ofFills(), tally.situations()));
+        Set<Feature> actions = EnumSet.range(Feature.SKIPS, Feature.CLEANING);
+        for (long seed = 0; seed < 1_000 && !missing.isEmpty(); seed++) {
+            // This checks the generator. The test above reports wrong results.
+            Trial.run(
+                    new Choices(seed, Feature.parse("all,LIFETIME"), actions, any -> true),
+                    directory,
+                    UnaryOperator.identity(),
+                    tally);
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @AfterAll
+    static void reportLifetimes() {
+        if (!TALLY.isEmpty()) {
+            System.out.println(TALLY);
+        }
     }
 
     /**
@@ -182,7 +217,29 @@ final class BatchOracleTest {
     @ValueSource(longs = {28, 132, 284, 859, 936})
     void seedThatFoundAnErrorInADeployment_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
-        check(seed, ",EVOLUTION", directory);
+        assertThat(Trial.run(new Choices(seed, Feature.ofPlainDeployments(), any -> true), directory))
+                .isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @Tag("slow")
+    @CsvSource({
+        "an output has a row that a restored table lacks, 29, RESTORES",
+        "a tombstone expires after the savepoint, 43133, 'RESTORES,CLEANING'",
+        "a table's changelog is its compacted input, 811, 'RESTORES,CLEANING'",
+        "a row is deleted while its join is renamed, 949, FIXED_SELECTORS",
+        "a renamed join has another foreign key, 28, FIXED_SELECTORS",
+        "a stream looks rows up during a rebuild, 2, 'FIXED_SELECTORS,LOOKUPS'",
+        "an unnamed sum is inserted before another, 2, UNNAMED",
+        "a replay follows a rebuild, 51035, 'SKIPS,FIXED_SELECTORS'"
+    })
+    void seedThatFoundAnErrorInALifetime_passes(
+            String situation, long seed, String features, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        Set<Feature> only = Feature.parse("LIFETIME," + features);
+        assertThat(Trial.run(new Choices(seed, only, only, any -> true), directory))
+                .as(situation)
+                .isEmpty();
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
@@ -195,7 +252,7 @@ final class BatchOracleTest {
                         Feature.parse("all" + moreFeatures),
                         Splitter.on(',').splitToList(steps)::contains);
 
-        Optional<Trial.Failure> failure = Trial.run(choices, directory);
+        Optional<Trial.Failure> failure = Trial.run(choices, directory, UnaryOperator.identity(), TALLY);
 
         if (failure.isPresent()) {
             boolean shrinks = steps == null && FAILURES_TO_SHRINK.getAndDecrement() > 0;

@@ -52,6 +52,7 @@ final class Bystanders {
                 || choices.has(Feature.FAILOVER)
                 || choices.has(Feature.SHARED_CLUSTER)
                 || choices.has(Feature.LIVE_COMMANDS)
+                || (choices.has(Feature.LIFETIME) && (choices.has(Feature.BACKUPS) || choices.has(Feature.DRAINS)))
                 || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -109,19 +110,38 @@ enum Feature {
     RESCALE(1),
     /** Instead of all other runs, the topology has a {@link History}. It is not among {@code all}. */
     HISTORY(1),
-    /** Instead of all other runs, tables have an {@link Evolution}. It is not among {@code all}. */
-    EVOLUTION(1),
-    /** Instead of all other runs, a topology or an evolution meets {@link LiveCommands}. It is not among {@code all}. */
+    /** Instead of all other runs, tables have a {@link Lifetime}. It is not among {@code all}. */
+    LIFETIME(1),
+    /** Instead of all other runs, the topology meets {@link LiveCommands}. It is not among {@code all}. */
     LIVE_COMMANDS(1),
     /** Instead of all other runs, the topology has a {@link SwitchedRun}. It is not among {@code all}. */
     SWITCH(1),
 
-    // ---- parts of an evolution
+    // ---- parts of a lifetime
 
     /** See {@link RowWriter}. */
     STORE_WRITES(3),
-    /** Savepoints are restored between runs, most with edits that are forwarded. */
-    FORWARDED_EDITS(3);
+    /** {@code streamwright.strict=false}. */
+    LENIENT(3),
+    /** Aggregations and joins may have generated store names, and new operators are inserted before others. */
+    UNNAMED(4),
+    /** A renamed store may come with another selector of groups or foreign keys. */
+    FIXED_SELECTORS(2),
+    /** A filter is put between a table and its existing output. */
+    OUTPUT_FILTERS(6),
+    /** See {@link Lookups}. */
+    LOOKUPS(3),
+
+    // ---- actions of a lifetime; see Action
+    SKIPS(3),
+    RESTORES(2),
+    BACKUPS(3),
+    FORWARDED_EDITS(3),
+    MOVES(8),
+    RESETS(5),
+    RESCALES(4),
+    DRAINS(4),
+    CLEANING(3);
 
     private final int oneSeedIn;
 
@@ -138,6 +158,11 @@ enum Feature {
         return EnumSet.range(SEVERAL_INSTANCES, PAUSES);
     }
 
+    /** Returns those of a lifetime that only deploys named operators, with strict checks. */
+    static Set<Feature> ofPlainDeployments() {
+        return Sets.difference(parse("all,LIFETIME"), EnumSet.range(LENIENT, CLEANING));
+    }
+
     /** Returns those of a cheap trial, which runs its topology once and has no flood. */
     static Set<Feature> withoutComparisons() {
         return parse(
@@ -151,7 +176,7 @@ enum Feature {
             switch (item) {
                 case "all" ->
                     features.addAll(
-                            EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION, LIVE_COMMANDS, SWITCH)));
+                            EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, LIFETIME, LIVE_COMMANDS, SWITCH)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

@@ -154,7 +154,7 @@ final class LiveCommands {
         return new Cut(app.elapsedMs(), backups, Situation.in(app));
     }
 
-    private void drain(Dice dice, Surroundings surroundings) {
+    void drain(Dice dice, Surroundings surroundings) {
         repeat(
                 "drain",
                 dice,

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +33,13 @@ final class PlantedDefectTest {
      * @param seed the one that is known to find it
      */
     record Case(Defect defect, String property, String needs, long seed) {
+        Set<Feature> allowed() {
+            Set<Feature> needed = Feature.parse(needs);
+            return needed.contains(Feature.LIFETIME)
+                    ? Feature.ofPlainDeployments()
+                    : Sets.union(Feature.withoutComparisons(), needed);
+        }
+
         @Override
         public String toString() {
             return defect.name();
@@ -52,13 +60,13 @@ final class PlantedDefectTest {
                 new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 8),
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
-                new Case(Defect.NO_SECOND_READING, LiveCommands.RESTORED, "LIVE_COMMANDS", 6),
+                new Case(Defect.NO_SECOND_READING, LiveCommands.RESTORED, "LIVE_COMMANDS", 8),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
                 new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 3),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
                 new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4),
-                new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, ViewAudit.DERIVED, "EVOLUTION,SEVERAL_INSTANCES", 4),
+                new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, Judge.STORES, "LIFETIME,SEVERAL_INSTANCES", 6),
                 new Case(Defect.START_OVERLOOKS_A_DRAIN, DrainAudit.HOLDS, "LIVE_COMMANDS", 0),
                 new Case(Defect.START_LOSES_ITS_PLACE_IN_THE_HISTORY, History.RESULTS, "HISTORY", 0));
     }
@@ -68,8 +76,7 @@ final class PlantedDefectTest {
     void plantedDefect_violatesItsProperty(Case planted, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         List<Choices> candidates = LongStream.iterate(planted.seed, seed -> seed + 1)
-                .mapToObj(seed -> new Choices(
-                        seed, Sets.union(Feature.withoutComparisons(), Feature.parse(planted.needs)), any -> true))
+                .mapToObj(seed -> new Choices(seed, planted.allowed(), any -> true))
                 .filter(choices -> Feature.parse(planted.needs).stream().allMatch(choices::has))
                 .limit(MAX_SEEDS)
                 .toList();
@@ -96,9 +103,9 @@ final class PlantedDefectTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "WRITES_NOT_FORWARDED, STREAM_SUM, 11",
-        "AGGREGATIONS_START_EMPTY, COUNT, 5",
-        "FOREIGN_KEY_JOINS_START_EMPTY, FOREIGN_KEY_JOIN, 3"
+        "WRITES_NOT_FORWARDED, STREAM_SUM, 13",
+        "AGGREGATIONS_START_EMPTY, COUNT, 12",
+        "FOREIGN_KEY_JOINS_START_EMPTY, FOREIGN_KEY_JOIN, 524"
     })
     void mechanismTakenOut_makesATableWrong(
             TableDefect defect,
@@ -107,12 +114,12 @@ final class PlantedDefectTest {
             @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         for (long seed = knownSeed; seed < knownSeed + MAX_SEEDS; seed++) {
-            var choices = new Choices(seed, Feature.parse("all,EVOLUTION"), any -> true);
-            try (var evolution = new Evolution(choices, directory, new ArrayList<>())) {
-                defect.plantIn(evolution.app());
-                evolution.check();
+            var choices = new Choices(seed, Feature.ofPlainDeployments(), any -> true);
+            try (var lifetime = new Lifetime(choices, directory, new ArrayList<>(), new Tally())) {
+                defect.plantIn(lifetime.app());
+                lifetime.check();
             } catch (Violation found) {
-                if (found.property().equals(ViewAudit.DERIVED)
+                if (Set.of(Judge.STORES, Judge.OUTPUTS).contains(found.property())
                         && found.getMessage().contains(" " + wrong + "[")) {
                     assertThat(Trial.run(choices, directory))
                             .as("without the defect")

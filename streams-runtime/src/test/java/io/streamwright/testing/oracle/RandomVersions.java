@@ -25,7 +25,7 @@ final class RandomVersions {
     private final Choices choices;
     private int renames;
 
-    /** Only one foreign-key join may lack a named store, since no check can see a generated name pass to its neighbour. */
+    /** The only foreign-key join that may lack a named store in a seed without {@link Feature#UNNAMED}. */
     private String unnamedJoin;
 
     RandomVersions(Choices choices) {
@@ -74,6 +74,18 @@ final class RandomVersions {
         Dice dice = choices.dice(step);
         View view = dice.pickRecent(version.views(), View::name);
         int kind = dice.between(0, 15);
+        if (choices.has(Feature.OUTPUT_FILTERS) && dice.oneIn(4)) {
+            return version.withOutputFilter(view);
+        }
+        if (choices.has(Feature.FIXED_SELECTORS) && !fixable(version).isEmpty() && dice.oneIn(3)) {
+            return rebuildOne(version, dice);
+        }
+        if (choices.has(Feature.UNNAMED) && dice.oneIn(2)) {
+            return (view.operator().readsStream()
+                            ? version.with(draw(step, Operator.STREAM_SUM, List.of(), dice))
+                            : add(version, step, dice))
+                    .withLastInserted();
+        }
         if (kind < 5
                 && view.isStored()
                 && !view.operator().readsStream()
@@ -87,6 +99,20 @@ final class RandomVersions {
             return version.with(storedIfPossible(view, !view.isStored()));
         }
         return kind == 9 ? version.with(draw(step, Operator.SOURCE, List.of(), dice)) : add(version, step, dice);
+    }
+
+    /** Renames the store of a derived table, if there is one. That is how the manual fixes a bug. */
+    Version rebuildOne(Version version, Dice dice) {
+        List<View> fixable = fixable(version);
+        return fixable.isEmpty()
+                ? version
+                : version.with(dice.pickByName(fixable, View::name).renamed(++renames));
+    }
+
+    private static List<View> fixable(Version version) {
+        return version.views().stream()
+                .filter(view -> view.isStored() && !view.inputs().isEmpty())
+                .toList();
     }
 
     private Version add(Version version, String name, Dice dice) {
@@ -112,16 +138,27 @@ final class RandomVersions {
     }
 
     private View draw(String name, Operator operator, List<String> inputs, Dice dice) {
-        return storedIfPossible(
-                new View(name, operator, inputs, dice.between(0, View.VARIANTS - 1), 0, true),
-                !dice.oneIn(inputs.isEmpty() ? 8 : 2));
+        int variant = dice.between(0, View.VARIANTS - 1);
+        boolean stored = !dice.oneIn(inputs.isEmpty() ? 8 : 2);
+        boolean aggregates = operator.regroups() || operator == Operator.STREAM_SUM;
+        if (choices.has(Feature.UNNAMED) && aggregates && !dice.oneIn(3)) {
+            return new View(name, operator, inputs, variant, 0, false, false);
+        }
+        boolean changesKeys = choices.has(Feature.FIXED_SELECTORS)
+                && (operator.regroups() || operator == Operator.FOREIGN_KEY_JOIN)
+                && !dice.oneIn(3);
+        return storedIfPossible(new View(name, operator, inputs, variant, 0, true, changesKeys), stored);
     }
 
+    /** Only a renamed store tells the engine of other logic, so a table whose logic can change keeps its store. */
     private View storedIfPossible(View view, boolean stored) {
-        if (view.operator() == Operator.FOREIGN_KEY_JOIN && !stored) {
+        if (view.operator().needsStore() || view.changesKeys()) {
+            return view;
+        }
+        if (view.operator() == Operator.FOREIGN_KEY_JOIN && !stored && !choices.has(Feature.UNNAMED)) {
             unnamedJoin = Objects.requireNonNullElse(unnamedJoin, view.name());
             return view.stored(!unnamedJoin.equals(view.name()));
         }
-        return view.stored(view.operator().needsStore() || (stored && view.operator() != Operator.SUPPRESS));
+        return view.stored(stored && view.operator() != Operator.SUPPRESS);
     }
 }

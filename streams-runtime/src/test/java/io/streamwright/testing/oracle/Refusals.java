@@ -16,7 +16,8 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 .lines()
                 .filter(line -> line.startsWith("  "))
                 .toList();
-        if (findings.isEmpty() || !findings.stream().allMatch(this::isJustified)) {
+        boolean isUnchanged = deployed.isEmpty() || Iterables.getLast(deployed).equals(next);
+        if (isUnchanged || findings.isEmpty() || !findings.stream().allMatch(this::isJustified)) {
             throw new Violation(DOCUMENTED, refusal.getMessage());
         }
     }
@@ -32,6 +33,10 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
 
     private static boolean names(String finding, View view) {
         return finding.startsWith("  store " + view.name() + "-")
+                || (view.operator().needsStore()
+                        && !view.isStored()
+                        && finding.startsWith(
+                                view.operator().readsStream() ? "  store KSTREAM-REDUCE" : "  store KTABLE-AGGREGATE"))
                 || (view.operator() == Operator.FOREIGN_KEY_JOIN
                         && !view.isStored()
                         && finding.startsWith("  store KTABLE-FK-JOIN-OUTPUT"));

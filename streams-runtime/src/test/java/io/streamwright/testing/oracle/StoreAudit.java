@@ -130,6 +130,11 @@ final class StoreAudit implements AutoCloseable {
             live.remove(VERSIONED_HEADER);
             restored.remove(VERSIONED_HEADER);
         }
+        if (store.endsAtCommittedOffset()) {
+            live.entrySet()
+                    .removeIf(row -> !restored.containsKey(row.getKey())
+                            && wasCompacted(row.getKey(), (Bytes) row.getValue(), changelog));
+        }
         var difference = Maps.difference(live, restored);
         if (!difference.areEqual()) {
             throw new Violation(
@@ -142,15 +147,35 @@ final class StoreAudit implements AutoCloseable {
         verified.get(instance).put(changelog, new Verified(task, store.position(changelog), isKept));
     }
 
+    /** Returns whether a row is a consumed record that the input has lost. A restore supplies it until its successor is read. */
+    private boolean wasCompacted(Bytes key, Bytes row, TopicPartition name) {
+        Partition input = app.cluster().partition(name);
+        byte[] value = Arrays.copyOfRange(row.get(), Long.BYTES, row.get().length);
+        return input.committed(0, inputOffsets.getOrDefault(name, 0L)).stream()
+                .filter(record -> Arrays.equals(record.key(), key.get()))
+                .filter(record -> input.isCompacted(record.offset()))
+                .anyMatch(record -> Arrays.equals(record.value(), value));
+    }
+
     private void restore(Replica store, Partition changelog) {
         TopicPartition name = changelog.name();
         long endOffset = store.endsAtCommittedOffset() ? inputOffsets.getOrDefault(name, 0L) : changelog.endOffset();
-        for (List<LogRecord> records = changelog.committed(store.position(name), endOffset);
+        for (List<LogRecord> records = recordsFor(store, changelog, endOffset);
                 !records.isEmpty();
-                records = changelog.committed(store.position(name), endOffset)) {
+                records = recordsFor(store, changelog, endOffset)) {
             store.apply(new FetchedRecords(
                     name, records, records.get(records.size() - 1).offset() + 1));
         }
+    }
+
+    /** A store that is loaded from an input has only what compaction has left of it. */
+    private static List<LogRecord> recordsFor(Replica store, Partition changelog, long endOffset) {
+        List<LogRecord> records = changelog.committed(store.position(changelog.name()), endOffset);
+        return store.endsAtCommittedOffset()
+                ? records.stream()
+                        .filter(record -> !changelog.isCompacted(record.offset()))
+                        .toList()
+                : records;
     }
 
     /** Returns a store's committed entries. Expired windows are left out, since copies delete them at different times. */

@@ -8,7 +8,7 @@ import io.streamwright.store.TypedStore;
 import io.streamwright.topology.TableOperator.Kind;
 import java.util.Set;
 
-/** A mechanism that is taken out of the engine, which an {@link Evolution} must notice. */
+/** A mechanism that is taken out of the engine, which a {@link Lifetime} must notice. */
 enum TableDefect {
     /** Stores do not report a processor's writes to their tables. */
     WRITES_NOT_FORWARDED,

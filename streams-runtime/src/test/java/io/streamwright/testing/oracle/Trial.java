@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** One seed: generates a topology, runs it in simulated instances and in the test driver, and checks all properties. */
@@ -31,7 +30,7 @@ final class Trial {
     private final UnaryOperator<LogClient> defect;
     private final List<Object> history = new ArrayList<>();
 
-    private final Consumer<Situation> met;
+    private final Tally tally;
     private RandomTopology generated;
     private String property = "the topology can be built";
 
@@ -44,8 +43,8 @@ final class Trial {
         }
     }
 
-    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect, Consumer<Situation> met) {
-        this.met = met;
+    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect, Tally tally) {
+        this.tally = tally;
         this.defect = defect;
         this.choices = choices;
         this.directory = directory;
@@ -57,14 +56,13 @@ final class Trial {
 
     /** Runs a trial whose simulated instances reach the cluster through a wrapper. */
     static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect) throws IOException {
-        return run(choices, directory, defect, any -> {});
+        return run(choices, directory, defect, new Tally());
     }
 
-    /** Also reports the situations that commands meet. */
-    static Optional<Failure> run(
-            Choices choices, Path directory, UnaryOperator<LogClient> defect, Consumer<Situation> met)
+    /** Also counts its situations, actions and excuses. */
+    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect, Tally tally)
             throws IOException {
-        var trial = new Trial(choices, directory, defect, met);
+        var trial = new Trial(choices, directory, defect, tally);
         try {
             trial.check();
             return Optional.empty();
@@ -123,8 +121,8 @@ final class Trial {
             checkSwitch();
             return;
         }
-        if (choices.has(Feature.EVOLUTION)) {
-            checkEvolution();
+        if (choices.has(Feature.LIFETIME)) {
+            checkLifetime();
             return;
         }
         if (choices.has(Feature.HISTORY)) {
@@ -252,20 +250,13 @@ final class Trial {
         Choices others = choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD));
         Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
         try {
-            if (choices.dice("fills").oneIn(5)) {
-                try (var evolution = new Evolution(others, directory, history)) {
-                    evolution.app().wrapTools(defect);
-                    evolution.checkCommands(savepoints, met);
-                }
-            } else {
-                others = mostlySmall(others);
-                generated = new RandomTopology(others);
-                try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-                    run.app().wrapTools(defect);
-                    run.plant(defect);
-                    new CommandedRun(generated, run, run.liveCommands(savepoints, met), met)
-                            .check(choices.dice("commanded"));
-                }
+            others = mostlySmall(others);
+            generated = new RandomTopology(others);
+            try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
+                run.app().wrapTools(defect);
+                run.plant(defect);
+                new CommandedRun(generated, run, run.liveCommands(savepoints, tally::meet), tally::meet)
+                        .check(choices.dice("commanded"));
             }
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
@@ -297,7 +288,7 @@ final class Trial {
         generated = new RandomTopology(others);
         Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
         try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history);
-                var switched = new SwitchedRun(others, generated, run, met)) {
+                var switched = new SwitchedRun(others, generated, run, tally::meet)) {
             switched.plant(defect);
             switched.check(savepoints);
         } finally {
@@ -305,11 +296,12 @@ final class Trial {
         }
     }
 
-    private void checkEvolution() throws IOException {
+    private void checkLifetime() throws IOException {
         property = "all input is processed";
-        try (var evolution = new Evolution(choices, directory, history)) {
-            evolution.app().wrapInstances(defect);
-            evolution.check();
+        try (var lifetime = new Lifetime(choices, directory, history, tally)) {
+            lifetime.app().wrapInstances(defect);
+            lifetime.app().wrapTools(defect);
+            lifetime.check();
         }
     }
 

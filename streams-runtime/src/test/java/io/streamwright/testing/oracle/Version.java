@@ -1,19 +1,32 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import io.streamwright.testing.oracle.View.Operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tables of one deployment, each after its inputs. */
-record Version(List<View> views) {
-    static final Version EMPTY = new Version(List.of());
+/**
+ * One deployment.
+ *
+ * @param views the tables, each after its inputs
+ * @param filtered the names of those that have a filter before their output
+ */
+record Version(List<View> views, Set<String> filtered) {
+    static final Version EMPTY = new Version(List.of(), Set.of());
 
     Version {
         views = List.copyOf(views);
+        filtered = ImmutableSortedSet.copyOf(filtered);
+    }
+
+    Version withOutputFilter(View view) {
+        return new Version(views, Sets.union(filtered, Set.of(view.name())));
     }
 
     Optional<View> find(String name) {
@@ -42,17 +55,27 @@ record Version(List<View> views) {
     Version with(View view) {
         List<View> changed = new ArrayList<>(views);
         find(view.name()).ifPresentOrElse(old -> changed.set(views.indexOf(old), view), () -> changed.add(view));
-        return new Version(changed);
+        return new Version(changed, filtered);
+    }
+
+    /** Moves the last table directly behind its inputs, which renumbers the generated names of the tables that it passes. */
+    Version withLastInserted() {
+        List<View> changed = new ArrayList<>(views);
+        View last = changed.remove(views.size() - 1);
+        changed.add(inputsOf(last).mapToInt(views::indexOf).max().orElse(-1) + 1, last);
+        return new Version(changed, filtered);
     }
 
     /** Removes a table and those behind it. */
     Version without(View removed) {
         return new Version(
-                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList());
+                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList(), filtered);
     }
 
     @Override
     public String toString() {
-        return views.stream().map(view -> "\n    " + view).collect(Collectors.joining());
+        return views.stream()
+                .map(view -> "\n    " + view + (filtered.contains(view.name()) ? ", output filtered" : ""))
+                .collect(Collectors.joining());
     }
 }

@@ -15,8 +15,16 @@ import java.util.function.LongUnaryOperator;
  * @param variant chooses the details that never change, such as the type of a join
  * @param renames numbers the names of its store
  * @param isStored whether it has a named store
+ * @param changesKeys whether each rename comes with another selector of its groups or foreign keys
  */
-record View(String name, Operator operator, List<String> inputs, int variant, int renames, boolean isStored) {
+record View(
+        String name,
+        Operator operator,
+        List<String> inputs,
+        int variant,
+        int renames,
+        boolean isStored,
+        boolean changesKeys) {
     /** A multiple of the number of options of each detail. */
     static final int VARIANTS = 3 * 4 * 5 * 7;
 
@@ -68,16 +76,22 @@ record View(String name, Operator operator, List<String> inputs, int variant, in
     }
 
     View renamed(int number) {
-        return new View(name, operator, inputs, variant, number, isStored);
+        return new View(name, operator, inputs, variant, number, isStored, changesKeys);
     }
 
     View stored(boolean stored) {
-        return new View(name, operator, inputs, variant, renames, stored);
+        return new View(name, operator, inputs, variant, renames, stored, changesKeys);
     }
 
-    /** Returns whether the operators behind it can give it a store, whose name changes with its position. */
+    /** Returns whether it can have a store whose name changes with its position. */
     boolean hasGeneratedStore() {
-        return !isStored && (operator == Operator.SOURCE || operator == Operator.FOREIGN_KEY_JOIN);
+        return !isStored
+                && (operator.needsStore() || operator == Operator.SOURCE || operator == Operator.FOREIGN_KEY_JOIN);
+    }
+
+    /** Returns whether a stream operator stands between the table and its output. */
+    boolean mapsItsOutput() {
+        return variant < VARIANTS / 8;
     }
 
     boolean isCached() {
@@ -98,8 +112,12 @@ record View(String name, Operator operator, List<String> inputs, int variant, in
         return 1L + renames % 3;
     }
 
-    static String foreignKey(RowKey key, long value) {
-        return UserCode.accepts(key.name(), value) ? UserCode.rekey(key.name(), value) : null;
+    String select(RowKey key, long value) {
+        return UserCode.rekey(key.name(), value + (changesKeys ? renames : 0));
+    }
+
+    String foreignKey(RowKey key, long value) {
+        return UserCode.accepts(key.name(), value) ? select(key, value) : null;
     }
 
     /** Computes the rows of a derived table from those of the tables before it. */
@@ -124,16 +142,16 @@ record View(String name, Operator operator, List<String> inputs, int variant, in
         };
     }
 
-    private static Map<RowKey, Long> regroup(Map<RowKey, Long> rows, LongUnaryOperator share) {
+    private Map<RowKey, Long> regroup(Map<RowKey, Long> rows, LongUnaryOperator share) {
         Map<RowKey, Long> groups = new HashMap<>();
-        rows.forEach((key, value) ->
-                groups.merge(new RowKey(UserCode.rekey(key.name(), value)), share.applyAsLong(value), Long::sum));
+        rows.forEach((key, value) -> groups.merge(new RowKey(select(key, value)), share.applyAsLong(value), Long::sum));
         return groups;
     }
 
     @Override
     public String toString() {
         return name + " = " + (operator.joins() ? join() + " " : "") + operator + inputs
+                + (mapsItsOutput() ? " mapped" : "") + (changesKeys ? " with changing keys" : "")
                 + (isStored ? " in " + store() + ", cached=" + isCached() : "")
                 + (operator.regroups() || operator == Operator.FOREIGN_KEY_JOIN
                         ? ", keepsTopics=" + keepsTopics()

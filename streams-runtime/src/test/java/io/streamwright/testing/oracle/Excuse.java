@@ -1,0 +1,41 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.base.Splitter;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A kind of question or warning that tells the user of wrong results. It excuses only the stores and topics that it names.
+ */
+enum Excuse {
+    /** The user has accepted a command's question. */
+    ACCEPTED_QUESTION("^the user accepts: (.*)"),
+    OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
+    OUTPUT_NOT_FILLED("output (\\S+) is not filled"),
+    PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
+    UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
+    UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),
+    UPDATE_LEFT_OUT("^store (\\S+) may lack"),
+    UPDATE_BEFORE_A_RESET("stores (\\[.*?]) get updates from before a reset"),
+    /** Counts only after a skip. Otherwise it is a symptom of an error in the engine. */
+    EMPTY_GROUP("store (\\S+) subtracts a row from a group that has none"),
+    /** A lenient start has run what a strict one refuses. */
+    TOLERATED_CHANGE("tolerated, unless \\S+ \\w+ (\\S+):"),
+    /** Counts only for a stream's aggregation with a generated name. Every renamed table gets this warning too. */
+    RENUMBERED_STORE("orphaned=.* new=(\\[.*?])");
+
+    private final Pattern wording;
+
+    Excuse(String wording) {
+        this.wording = Pattern.compile(wording);
+    }
+
+    /** Returns the words of a message that can be its subjects; empty if the message is of another kind. */
+    Set<String> subjectsOf(String message) {
+        return wording.matcher(message)
+                .results()
+                .flatMap(found -> Splitter.onPattern("[^\\w-]+").splitToStream(found.group(1)))
+                .collect(Collectors.toSet());
+    }
+}

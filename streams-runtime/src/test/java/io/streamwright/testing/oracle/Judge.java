@@ -1,0 +1,218 @@
+package io.streamwright.testing.oracle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.streamwright.TopologyDescription;
+import io.streamwright.log.LogRecord;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.Violation;
+import io.streamwright.testing.oracle.Batch.RowKey;
+import io.streamwright.testing.oracle.View.Operator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * Reads each output of a {@link Lifetime} from its beginning, as a consumer does, and compares it with the batch computation.
+ *
+ * <p><b>Rule:</b> a difference needs an {@link Excuse} that this run gave. One that names a store or an input covers that table and those
+ * behind it. One that names an output covers only those of its keys that have got no record since.
+ */
+final class Judge {
+    static final String STORES = "each table equals the batch computation from its sources";
+    static final String OUTPUTS = "a consumer of a table's output ends with the rows of the batch computation";
+
+    private final SimulatedApp app;
+    private final BaseTables bases;
+    private final Bugs bugs;
+    private final Tally tally;
+    private final Set<String> messages = new HashSet<>();
+    private final List<Notice> notices = new ArrayList<>();
+
+    /** By table, the names that its stores and its input have had. */
+    private final SetMultimap<String, String> names = HashMultimap.create();
+
+    /** The tables whose stream {@linkplain BaseTables#hidesWrites lacks a processor's writes}, and so is not the table's output. */
+    private final Set<String> lackingWrites = new HashSet<>();
+
+    private Version version = Version.EMPTY;
+
+    /** Something that the user was told, with the end offsets that the topics among its subjects then had. */
+    private record Notice(Excuse kind, Set<String> subjects, Map<String, Long> endOffsets) {}
+
+    Judge(SimulatedApp app, BaseTables bases, Bugs bugs, Tally tally) {
+        this.bugs = bugs;
+        this.app = app;
+        this.bases = bases;
+        this.tally = tally;
+    }
+
+    /** Takes a warning, a line of a command's report, or an accepted question. */
+    void hear(String message) {
+        if (messages.add(message)) {
+            app.cluster().timeline().note("told: " + message);
+        }
+        for (Excuse kind : Excuse.values()) {
+            Set<String> subjects = kind.subjectsOf(message);
+            if (!subjects.isEmpty() && hasItsCause(kind)) {
+                notices.add(new Notice(
+                        kind,
+                        subjects,
+                        Maps.toMap(
+                                Sets.intersection(
+                                        subjects, app.cluster().topics().names()),
+                                topic -> app.cluster()
+                                        .partition(new TopicPartition(topic, 0))
+                                        .endOffset())));
+            }
+        }
+    }
+
+    /** Some warnings state a condition, which the user can check. */
+    private boolean hasItsCause(Excuse kind) {
+        return switch (kind) {
+            case EMPTY_GROUP -> bugs.haveStruck();
+            case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
+            default -> true;
+        };
+    }
+
+    void deployed(Version next, TopologyDescription description) {
+        version = next;
+        for (View view : next.views()) {
+            names.putAll(view.name(), VersionTopology.storesOf(view, description));
+            if (view.inputs().isEmpty()) {
+                names.put(view.name(), view.operator().readsStream() ? BaseTables.STREAM : view.name());
+            }
+            boolean onlyPasses = !view.isStored() && view.operator().transforms();
+            if (bases.hidesWrites(view) || (onlyPasses && lackingWrites.containsAll(view.inputs()))) {
+                lackingWrites.add(view.name());
+            }
+        }
+    }
+
+    boolean wasWarnedOf(String topic) {
+        return notices.stream()
+                .anyMatch(notice -> notice.kind != Excuse.RENUMBERED_STORE && notice.subjects.contains(topic));
+    }
+
+    /** Compares some tables of a settled application with the batch computation. */
+    void compare(Predicate<View> isComplete) {
+        Map<String, Map<RowKey, Long>> tables = compute();
+        List<View> complete = version.views().stream().filter(isComplete).toList();
+        complete.stream()
+                .filter(view -> view.isStored() && !view.inputs().isEmpty())
+                .forEach(view -> compareStore(view, tables.get(view.name())));
+        complete.forEach(view -> compareOutput(view, tables.get(view.name())));
+    }
+
+    void compareLookups(Lookups lookups, View view) {
+        lookups.difference(view, compute().get(view.name()))
+                .ifPresent(difference -> requireExcuse(view, Lookups.FOUND, "the join with " + view + difference));
+    }
+
+    private Map<String, Map<RowKey, Long>> compute() {
+        Map<String, Map<RowKey, Long>> tables = new HashMap<>();
+        version.views()
+                .forEach(view ->
+                        tables.put(view.name(), view.inputs().isEmpty() ? bases.rowsOf(view) : view.compute(tables)));
+        return tables;
+    }
+
+    /** Compares windowed keys without their windows, which the output shows. */
+    private void compareStore(View view, Map<RowKey, Long> rows) {
+        int windowBytes =
+                !version.isWindowed(view) ? 0 : bases.windows().isTumblingOrHopping() ? Long.BYTES : 2 * Long.BYTES;
+        Map<Bytes, String> stored = new HashMap<>();
+        for (LogRecord record : app.committedRecords(app.id() + "-" + view.store() + "-changelog")) {
+            String key = new String(
+                    Registry.withoutId(Arrays.copyOf(record.key(), record.key().length - windowBytes)), UTF_8);
+            Long value = valueOf(record);
+            boolean isRow =
+                    value != null && !Workload.isTick(key) && !(view.operator() == Operator.COUNT && value == 0);
+            stored.compute(Bytes.wrap(record.key()), (any, old) -> isRow ? key + "=" + value : null);
+        }
+
+        RandomTopology.difference(
+                        stored.values().stream().sorted().toList(),
+                        rows.entrySet().stream()
+                                .map(row -> row.getKey().name() + "=" + row.getValue())
+                                .sorted()
+                                .toList())
+                .ifPresent(difference -> requireExcuse(view, STORES, "the store of " + view + difference));
+    }
+
+    private void compareOutput(View view, Map<RowKey, Long> rows) {
+        if (lackingWrites.contains(view.name())) {
+            tally.leaveUnjudged();
+            return;
+        }
+        Map<String, Long> expected = new TreeMap<>();
+        rows.forEach((key, value) -> expected.put(key.toString(), value));
+        expected.entrySet()
+                .removeIf(row ->
+                        version.filtered().contains(view.name()) && !UserCode.accepts(row.getKey(), row.getValue()));
+        Map<String, LogRecord> latest = new TreeMap<>();
+        app.committedRecords(view.output()).forEach(record -> latest.put(new String(record.key(), UTF_8), record));
+        for (String key : Sets.union(expected.keySet(), latest.keySet())) {
+            LogRecord last = latest.get(key);
+            Long value = last == null ? null : valueOf(last);
+            long offset = last == null ? -1 : last.offset();
+            if (!Workload.isTick(key)
+                    && !Objects.equals(value, expected.get(key))
+                    && !isExcused(notice -> offset < notice.endOffsets.getOrDefault(view.output(), -1L))) {
+                requireExcuse(
+                        view,
+                        OUTPUTS,
+                        "the output of " + view + " has " + key + "=" + value + " at offset " + offset + ", not "
+                                + expected.get(key));
+            }
+        }
+    }
+
+    private void requireExcuse(View view, String property, String difference) {
+        if (!isExcused(notice -> version.dependsOn(view, table -> isAbout(notice, table)))) {
+            throw new Violation(property, difference);
+        }
+    }
+
+    private boolean isExcused(Predicate<Notice> applies) {
+        Optional<Excuse> excuse =
+                notices.stream().filter(applies).map(Notice::kind).findFirst();
+        excuse.ifPresent(tally::excuse);
+        return excuse.isPresent();
+    }
+
+    private boolean isAbout(Notice notice, View view) {
+        if (notice.kind == Excuse.RENUMBERED_STORE
+                && (view.isStored() || !view.operator().readsStream())) {
+            return false;
+        }
+        return notice.subjects.stream()
+                .map(subject ->
+                        subject.replaceAll("^(app|" + LiveCommands.OTHER_ID + ")-|-(changelog|repartition)$", ""))
+                .anyMatch(names.get(view.name())::contains);
+    }
+
+    /** A schema's id may precede the number. */
+    private static Long valueOf(LogRecord record) {
+        return record.value() == null
+                ? null
+                : ByteBuffer.wrap(record.value()).getLong(record.value().length - Long.BYTES);
+    }
+}

@@ -1,0 +1,93 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Counts the seeds of {@link Lifetime}s by the excuses that they needed and by the pairs of actions that met in them. */
+final class Tally {
+    private final Set<Situation> situations = EnumSet.noneOf(Situation.class);
+    private final SetMultimap<Excuse, Long> excused = TreeMultimap.create();
+    private final Set<Long> partlyJudged = new HashSet<>();
+
+    /** By an action and a later one. */
+    private final SetMultimap<List<Action>, Long> pairs = HashMultimap.create();
+
+    private final Set<Action> earlier = EnumSet.noneOf(Action.class);
+
+    private long seed;
+    private int seeds;
+
+    void begin(long next) {
+        seed = next;
+        seeds++;
+        earlier.clear();
+    }
+
+    /** Notes an action that has taken effect. */
+    void took(Action action) {
+        earlier.forEach(first -> pairs.put(List.of(first, action), seed));
+        earlier.add(action);
+    }
+
+    boolean hasTaken(Action action) {
+        return earlier.contains(action);
+    }
+
+    void meet(Situation situation) {
+        situations.add(situation);
+    }
+
+    void excuse(Excuse reason) {
+        excused.put(reason, seed);
+    }
+
+    void leaveUnjudged() {
+        partlyJudged.add(seed);
+    }
+
+    boolean isEmpty() {
+        return seeds == 0;
+    }
+
+    Set<Situation> situations() {
+        return situations;
+    }
+
+    /** Leaves out a second move, for which no id is left. */
+    Set<List<Action>> missingPairs() {
+        return Sets.filter(
+                Sets.cartesianProduct(EnumSet.allOf(Action.class), EnumSet.allOf(Action.class)),
+                pair -> !pairs.containsKey(pair) && !pair.equals(List.of(Action.MOVE, Action.MOVE)));
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringBuilder(seeds + " lifetimes, "
+                + Set.copyOf(excused.values()).size() + " excused: "
+                + Maps.transformValues(excused.asMap(), Collection::size)
+                + "\n" + partlyJudged.size() + " with a stream that lacks a processor's writes, and is not compared"
+                + "\nseeds in which the row's action came before the column's:\n" + cell(""));
+        Stream.of(Action.values()).forEach(second -> text.append(cell(second)));
+        for (Action first : Action.values()) {
+            text.append('\n').append(cell(first));
+            Stream.of(Action.values())
+                    .forEach(second ->
+                            text.append(cell(pairs.get(List.of(first, second)).size())));
+        }
+        return text.toString();
+    }
+
+    private static String cell(Object content) {
+        return Strings.padStart(content.toString(), 8, ' ');
+    }
+}
