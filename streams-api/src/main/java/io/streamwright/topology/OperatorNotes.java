@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The internal processor context through which DSL operators report dropped records and track time.
@@ -172,6 +173,9 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
 
     /** Returns false if the application's handlers skip nothing, so that every record that is sent will be processed. */
     boolean maySkipRecords();
+
+    /** Returns the serialized value of the input record that is being processed; null if there is none. */
+    byte @Nullable [] inputValue();
 
     /**
      * Declares, in {@code init}, how a record continues that had waited in a store, has failed on leaving it, and is replayed.

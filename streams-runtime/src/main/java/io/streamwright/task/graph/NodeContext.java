@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.BusyTimer;
 import io.streamwright.processor.Cancellable;
@@ -542,6 +543,12 @@ public final class NodeContext extends TaskWideContext
     @Override
     public boolean maySkipRecords() {
         return faults.maySkip();
+    }
+
+    @Override
+    public byte @Nullable [] inputValue() {
+        LogRecord raw = task.cursor().raw();
+        return raw == null ? null : raw.value();
     }
 
     @Override

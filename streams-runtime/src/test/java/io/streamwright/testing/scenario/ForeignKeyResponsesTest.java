@@ -2,6 +2,7 @@ package io.streamwright.testing.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
@@ -13,6 +14,7 @@ import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.state.Stores;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +58,31 @@ final class ForeignKeyResponsesTest {
             assertThat(scenario.dropped()).isZero();
             assertThat(scenario.driver().metrics().keySet())
                     .anyMatch(name -> "superseded".equals(name.tags().get("reason")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"r s", "r s t", "r s t r s", "r r s s", "r missing"})
+    void handlerMaySkipButNothingFails_resultsAreThoseOfTheDefaultHandler(String foreignKeys) {
+        for (boolean leftJoin : List.of(false, true)) {
+            assertThat(resultsOfBacklog(
+                            leftJoin,
+                            foreignKeys,
+                            StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                            LogAndContinueProductionExceptionHandler.class.getName()))
+                    .isEqualTo(resultsOfBacklog(leftJoin, foreignKeys));
+        }
+    }
+
+    private static List<String> resultsOfBacklog(boolean leftJoin, String foreignKeys, String... settings) {
+        try (Scenario scenario = new Scenario(join(leftJoin, () -> 0), settings)) {
+            scenario.after("R(r,1)@1", "R(s,2)@1", "R(t,3)@1");
+            scenario.driver().commitByHand();
+            Splitter.on(' ').split(foreignKeys).forEach(key -> scenario.after("L(a," + key + ")@2"));
+            scenario.driver().commitEachRecord();
+            List<String> results = new ArrayList<>(scenario.results());
+            results.addAll(scenario.after("R(s,2)@3", "R(t,4)@4"));
+            return results;
         }
     }
 

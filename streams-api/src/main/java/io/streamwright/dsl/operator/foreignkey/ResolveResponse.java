@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * on its way. The hash of this renewal is remembered until its response arrives, which ends the exchange even if no two
  * serializations are equal. If a restart forgets it, the row renews once more.
  *
- * <p>If a handler may skip records, no response is known to be on its way. A row can then have several renewals.
+ * <p>If a handler may skip records, a response that should be on its way may never come. The row then sends a spare renewal,
+ * whose result is left out if it is a repeat ({@link SpareResponses}).
  *
  * <p>A replayed subscription or response may be outdated in both tables, so it only makes its row renew.
  *
@@ -70,6 +71,9 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
 
     private TableLookup.@Nullable Rows<K, V> rows;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
+
+    /** Null unless a handler may skip records. */
+    private @Nullable SpareResponses spares;
 
     private ResolveResponse(
             ForeignKeyRule<K, V, KO, VO, VOut> rule,
@@ -110,6 +114,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         rows = left.open(context, TableLookup.Moment.FORWARDED);
         retention.update(context);
         asking = new SubscriptionFactory<>(rule, context);
+        spares = OperatorNotes.of(context).maySkipRecords() ? new SpareResponses() : null;
     }
 
     @Override
@@ -118,7 +123,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                 || RowHash.RENEW.equals(record.value().rowHash())) {
             unresolved.put(
                     asking().keyBytes(record.headers(), record.key()),
-                    new Dropped(record.timestamp(), record.headers()));
+                    new Dropped(record.timestamp(), record.headers(), false));
             return;
         }
         ValueAndTimestamp<V> row = find(record.key());
@@ -132,8 +137,16 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
             if (!unresolved.isEmpty()) {
                 unresolved.remove(asking().keyBytes(record.headers(), record.key()));
             }
-            send(record, row, deletes || value == null ? null : rule.joiner().apply(value, foreignValue));
+            if (!isRepeat(record, value, renewal != null)) {
+                send(
+                        record,
+                        row,
+                        deletes || value == null ? null : rule.joiner().apply(value, foreignValue));
+            }
         } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
+            if (spares != null) {
+                spares.forget(asking().keyBytes(record.headers(), record.key()));
+            }
             send(record, row, null);
         } else {
             drop(record, value, hash, deletes || renewal != null);
@@ -169,6 +182,25 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                 && Objects.equals(renewal.foreignKey, asking().foreignKeyBytes(record.headers(), record.key(), value));
     }
 
+    private boolean isRepeat(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean isRenewed) {
+        if (spares == null) {
+            return false;
+        }
+        Bytes key = asking().keyBytes(record.headers(), record.key());
+        RowHash hash = record.value().rowHash();
+        if (isRenewed && !Objects.equals(hash, asking().hash(record.headers(), value))) {
+            spares.forget(key); // the response does not tell which left value it is joined with
+            return false;
+        }
+        return spares.isRepeat(
+                key,
+                hash,
+                SpareResponses.fingerprint(
+                        key,
+                        OperatorNotes.of(context()).inputValue(),
+                        record.value().foreignValue() != null));
+    }
+
     private boolean canHaveResult(K key, @Nullable V value) {
         return rule.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
     }
@@ -179,12 +211,16 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         logger.debug("task={} stale foreign-key response dropped", context().taskId());
         OperatorNotes.of(context()).dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
         Bytes key = asking().keyBytes(record.headers(), record.key());
-        boolean isReplaced = !OperatorNotes.of(context()).maySkipRecords()
-                && (renewals.containsKey(key)
-                        || (!mayDelete
-                                && asking().isUpdatedTo(key, hash, context().currentSystemTimeMs())));
-        if (!isReplaced && canHaveResult(record.key(), value)) {
-            unresolved.put(key, new Dropped(record.timestamp(), record.headers()));
+        boolean isReplaced = renewals.containsKey(key)
+                || (!mayDelete && asking().isUpdatedTo(key, hash, context().currentSystemTimeMs()));
+        if (spares != null) {
+            spares.keepOnly(key, hash);
+        }
+        if ((!isReplaced || spares != null) && canHaveResult(record.key(), value)) {
+            unresolved.merge(
+                    key,
+                    new Dropped(record.timestamp(), record.headers(), isReplaced),
+                    (old, next) -> next.isSpare && !old.isSpare ? old : next);
         }
     }
 
@@ -200,8 +236,14 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     private void renew(Bytes keyBytes, Dropped response) {
         K key = asking().key(response.headers, keyBytes);
         ValueAndTimestamp<V> row = find(key);
+        if (spares != null && !response.isSpare) {
+            spares.forget(keyBytes);
+        }
 
         if (row == null || !canHaveResult(key, row.value())) {
+            if (response.isSpare) {
+                return;
+            }
             // The row has gone since, and the dropped response may have been the one to delete its result.
             send(
                     new Record<>(
@@ -210,15 +252,26 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                     null);
             return;
         }
-        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL, false);
+        // A spare renewal is of the same kind as the subscription that it doubles.
+        boolean isUpdate = response.isSpare
+                && asking().isUpdatedTo(
+                                keyBytes,
+                                asking().hash(response.headers, row.value()),
+                                context().currentSystemTimeMs());
+        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL, isUpdate);
         long timestamp = Math.max(response.timestamp, row.timestamp());
         context()
                 .forward(
                         new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers),
                         children.subscriptions());
-        var renewal = new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value()));
-        renewals.remove(keyBytes, renewal);
-        renewals.put(keyBytes, renewal);
+        if (spares != null && response.isSpare) {
+            spares.expect(keyBytes, again.rowHash());
+        }
+        if (!isUpdate) {
+            var renewal = new Renewal(again.rowHash(), asking().foreignKeyBytes(response.headers, key, row.value()));
+            renewals.remove(keyBytes, renewal);
+            renewals.put(keyBytes, renewal);
+        }
     }
 
     @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
@@ -247,7 +300,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         TableLookup.Rows.closeIfOpen(rows);
     }
 
-    private record Dropped(long timestamp, Headers headers) {}
+    private record Dropped(long timestamp, Headers headers, boolean isSpare) {}
 
     private record Renewal(@Nullable RowHash hash, @Nullable Bytes foreignKey) {}
 }
