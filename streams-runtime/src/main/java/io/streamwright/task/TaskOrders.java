@@ -58,7 +58,7 @@ final class TaskOrders implements OffsetKeeper {
 
     void restrict(Restriction added) {
         restriction = added;
-        queues.confineTo(added.inputs());
+        queues.confineTo(added);
     }
 
     Optional<OperatorWait> describeRestriction(UnaryOperator<String> labels) {

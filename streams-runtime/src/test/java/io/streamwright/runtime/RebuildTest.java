@@ -213,6 +213,27 @@ final class RebuildTest {
     }
 
     @Test
+    void rowsAndAWaitingStreamJoinTheSameTable_streamSeesNoLaterRow() {
+        Function<String, Consumer<StreamsBuilder>> version = store -> builder -> {
+            KTable<String, String> cities = builder.table("cities", Materialized.as("cities"));
+            KTable<String, String> counts = counts(builder, store, () -> {});
+            counts.toStream().leftJoin(cities, (count, city) -> city).to("b");
+            builder.<String, String>stream("events")
+                    .join(counts, (event, count) -> count)
+                    .join(cities, (count, city) -> city)
+                    .to("a");
+        };
+        run(version.apply("counts"));
+        long nowMs = System.currentTimeMillis();
+        harness.write("events", List.of(new ProducerRecord<>("events", null, nowMs + 10, "ann", "x")));
+        harness.write("cities", List.of(new ProducerRecord<>("cities", null, nowMs + 20, "ann", "riga")));
+
+        run(version.apply("mended"));
+
+        assertThat(table("a")).isEqualTo("{ann=rome}");
+    }
+
+    @Test
     void restartsBeforeTheSentRowsAreApplied_streamStillWaits() {
         writeOrders();
         run(lookup("counts", () -> {}));

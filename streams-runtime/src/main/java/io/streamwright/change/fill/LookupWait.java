@@ -3,6 +3,7 @@ package io.streamwright.change.fill;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.common.graph.Traverser;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.Restriction;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * record finds a row missing, and no later update overtakes it. Event time cannot serve here, since it has long passed the rows.
  *
  * <p>Nothing that the rows need is held back, so the wait ends. They need the carriers, and any table that they are joined with as
- * a stream. Thread-safe.
+ * a stream. Such a table advances only up to a waiting row, because the streams that are held back may join it too. Thread-safe.
  */
 public final class LookupWait {
     private final Set<String> stores = new TreeSet<>();
@@ -37,6 +38,9 @@ public final class LookupWait {
 
     /** The carriers' sources, those for which they wait, and the nodes before the latter. */
     private final Set<String> needed = new HashSet<>();
+
+    /** The needed nodes that cannot see whether a row waits for them, and the carriers' sources. */
+    private final Set<String> leading = new HashSet<>();
 
     private final Set<String> writers = new HashSet<>();
 
@@ -93,6 +97,11 @@ public final class LookupWait {
                 .map(SourceNode::name)
                 .toList();
         Traverser.<String>forGraph(awaited::get).breadthFirst(readers).forEach(needed::add);
+        leading.addAll(readers);
+        topology.sources().stream()
+                .map(SourceNode::name)
+                .filter(source -> needed.stream().anyMatch(stream -> awaited.containsEntry(stream, source)))
+                .forEach(table -> leading.addAll(Sets.difference(flow.to(Set.of(table)), Set.of(table))));
     }
 
     /** Returns the full names of the carriers. */
@@ -120,6 +129,8 @@ public final class LookupWait {
                 .findFirst()
                 .ifPresent(node -> task.restrict(new Restriction(
                         Maps.filterValues(task.definition().inputs(), needed::contains)
+                                .keySet(),
+                        Maps.filterValues(task.definition().inputs(), leading::contains)
                                 .keySet(),
                         this::isOver,
                         node,

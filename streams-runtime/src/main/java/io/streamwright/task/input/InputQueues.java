@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ public final class InputQueues {
     private final long maxIdleMs;
     private long waitingSinceMs = NOT_WAITING;
     private boolean holdsBack;
-    private boolean isConfined;
+    private @Nullable Restriction restriction;
 
     /**
      * Groups the queues of a task, one per partition.
@@ -47,13 +46,13 @@ public final class InputQueues {
     }
 
     /** Hides the records of all other partitions, until {@link #release}. */
-    public void confineTo(Set<TopicPartition> inputs) {
-        isConfined = true;
-        all().forEach(queue -> queue.suspend(!inputs.contains(queue.partition())));
+    public void confineTo(Restriction added) {
+        restriction = added;
+        all().forEach(queue -> queue.suspend(!added.inputs().contains(queue.partition())));
     }
 
     public void release() {
-        isConfined = false;
+        restriction = null;
         all().forEach(queue -> queue.suspend(false));
     }
 
@@ -117,7 +116,7 @@ public final class InputQueues {
         return slowest.partition();
     }
 
-    /** Returns the queue whose next record has the smallest timestamp, the first on a tie; null if all are empty. */
+    /** Returns the queue whose next record has the smallest timestamp, the first on a tie; null if none may be taken. */
     @Nullable
     public InputQueue earliest() {
         if (queues.length == 1) {
@@ -132,7 +131,12 @@ public final class InputQueues {
                 timestamp = next.timestamp();
             }
         }
-        return earliest;
+        return lacksLeadingRecord() ? null : earliest; // peeking may have dropped the last one
+    }
+
+    private boolean lacksLeadingRecord() {
+        return restriction != null
+                && restriction.leading().stream().allMatch(input -> queue(input).size() == 0);
     }
 
     /**
@@ -159,7 +163,7 @@ public final class InputQueues {
 
     private boolean isReady(long nowMs, Function<TopicPartition, OptionalLong> lag) {
         int nonEmpty = nonEmptyCount();
-        if (nonEmpty == 0) {
+        if (nonEmpty == 0 || lacksLeadingRecord()) {
             return false;
         }
         if (nonEmpty == queues.length || neverWaits()) {
@@ -178,7 +182,7 @@ public final class InputQueues {
             }
         }
         // The writers of a confined task may be confined too, and then send nothing.
-        if (isConfined || (!expectsRecords && queues[0].limits().areFinal())) {
+        if (restriction != null || (!expectsRecords && queues[0].limits().areFinal())) {
             return true;
         }
         if (waitingSinceMs == NOT_WAITING) {
