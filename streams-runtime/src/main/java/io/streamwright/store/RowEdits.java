@@ -125,6 +125,14 @@ public final class RowEdits {
                 && !store.binding().serdes().layout().hasHeaders();
     }
 
+    /** Returns the serialized value that a table with plain rows has for a key. */
+    @SuppressWarnings("unchecked") // the view passes bytes through
+    public static byte @Nullable [] currentValue(StateStore table, byte[] key) {
+        return ((TableStore<byte[], byte[]>) ((TypedStore<?, ?>) table).serialized())
+                .row(key)
+                .value();
+    }
+
     public static Object keyIn(StateStore table, byte[] key) {
         return ((TypedStore<?, ?>) table).binding().serdes().readKey(Bytes.wrap(key));
     }

@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
@@ -21,6 +22,7 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -230,6 +232,50 @@ final class ReplayAfterChangeTest {
         replay();
 
         assertThat(warnings).anyMatch(warning -> warning.startsWith("stores [total] get updates from before a reset"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100,101,0", "5,6,1", ",1,1"})
+    void updateIsReplayed_taskWarnsIfItsRowHasChanged(String value, String total, int count)
+            throws InterruptedException {
+        Topology topology = totals("mapped", "total");
+        skip("selector", topology, "a", "1", "c", "100");
+        harness.write("in", "c", value);
+        run(topology);
+        replay();
+
+        List<String> logged = Warnings.of(
+                "io.streamwright.change.replay.TaskSkips",
+                () -> assertThat(assertDoesNotThrow(() -> run(topology))).containsEntry("total", total));
+
+        assertThat(logged).hasSize(count).allMatch(line -> line.contains("stores [total] get it out of order"));
+    }
+
+    @Test
+    void adderHasFailed_commandWarnsOfTheOrder() throws InterruptedException {
+        skip("adder", totals("mapped", "total"), "c", "100");
+
+        replay();
+
+        assertThat(warnings).anyMatch(warning -> warning.startsWith("stores [total] get the replayed records after"));
+    }
+
+    @Test
+    void onlyOneValueFitsTheDeadLetter_itKeepsTheNewOne_andIsNotReplayed() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.<String, String>table("in", Materialized.as("rows"))
+                .groupBy((key, value) -> KeyValue.pair("all", checked("selector", value.strip())))
+                .count(Materialized.as("total"));
+        Topology topology = builder.build(settings);
+        String padding = " ".repeat(600_000);
+        skip("selector", topology, "c", "1" + padding);
+        skip("selector", topology, "c", "100" + padding);
+
+        assertThat(harness.readBytes("dead"))
+                .extracting(letter -> letter.value().length)
+                .containsExactly(600_003);
+        assertThat(replay()).isZero();
+        assertThat(warnings).anyMatch(warning -> warning.startsWith("store total may lack"));
     }
 
     private Topology table() {

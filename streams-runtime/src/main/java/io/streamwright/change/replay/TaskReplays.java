@@ -28,6 +28,7 @@ import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -244,6 +245,12 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         List<TableOperator> ends = requireNonNull(owed.get(true));
         if (ends.isEmpty()) {
             return Unit.LEFT_OUT;
+        }
+        byte[] current = RowEdits.currentValue(
+                context.stores().store(update.holder()),
+                requireNonNull(update.record().key()));
+        if (!Arrays.equals(current, update.record().value())) {
+            skips.reportOvertaken(UpdatePaths.storesOf(ends));
         }
         Headers headers = new RecordHeaders(update.record().headers()).remove(DeadLetterHeaders.OLD_VALUE);
         if (ends.size() < reachable.size()) {

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Works out which stores lack a record that a task skips.
  *
  * <p><b>Rule: if a table has an update that a store behind it lacks, then a replay gives it to that store, or a warning names the
- * store.</b> An aggregation takes updates in any order, so the dead letter of a cached update keeps both of its values.
+ * store.</b> The dead letter of a cached update keeps both of its values. A sum takes it in any order, but not every aggregation
+ * does, so a warning also names those that may get it after a later one.
  *
  * <p>Confined to the task's thread.
  */
@@ -40,6 +41,8 @@ final class TaskSkips implements SkipImpact {
     private final ReplayFeed feed;
     private final TaskAccess task;
     private final Set<String> reported = new HashSet<>();
+    private final Set<String> reportedAwaiting = new HashSet<>();
+    private final Set<String> reportedOvertaken = new HashSet<>();
     private final Set<String> reportedOutputs = new HashSet<>();
 
     /**
@@ -77,6 +80,9 @@ final class TaskSkips implements SkipImpact {
                             String.join(",", feed.paths().statefulBehind(start))));
         } else if (at.isDerived()) {
             addUpdate(facts.emission().orElseThrow(), headers);
+        } else {
+            // Behind the repartition topic, no task can tell whether the row has changed since.
+            add(headers, DeadLetterHeaders.STATEFUL, String.join(",", lack.awaiting));
         }
     }
 
@@ -110,12 +116,34 @@ final class TaskSkips implements SkipImpact {
                 .isPresent()) {
             reportOutputs(feed.updates().outputsFrom(stoppedAt(at, facts.emission())));
         }
-        if (!hasDeadLetter) {
+        if (hasDeadLetter) {
+            reportAwaiting(lack.awaiting);
+        } else {
             reportOutdated(lack.awaiting);
             Optional<String> stoppedAt = facts.hasEffects() ? Optional.of(at.processorNodeId()) : sourceOf(at);
             stoppedAt
                     .filter(any -> !at.isDerived())
                     .ifPresent(node -> reportOutdated(storesOf(feed.updates().derivedFrom(node))));
+        }
+    }
+
+    private void reportAwaiting(List<String> stores) {
+        if (reportedAwaiting.addAll(stores)) {
+            LOG.warn(
+                    "task {} has skipped an update of a table, which stores {} and their outputs lack until its dead letter is replayed."
+                            + " Fix the cause and replay it, or rename them to rebuild them (logged once)",
+                    task.context().environment().taskId(),
+                    stores);
+        }
+    }
+
+    void reportOvertaken(List<String> stores) {
+        if (reportedOvertaken.addAll(stores)) {
+            LOG.warn(
+                    "task {} replays an update of a row that has changed since, so stores {} get it out of order."
+                            + " If their results depend on the order, as those of a map or set do, rename them to rebuild them (logged once)",
+                    task.context().environment().taskId(),
+                    stores);
         }
     }
 

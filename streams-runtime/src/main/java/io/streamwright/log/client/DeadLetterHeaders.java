@@ -52,7 +52,7 @@ public final class DeadLetterHeaders {
     /** How many of the first headers are the input record's, if some of them have these names. */
     public static final String INHERITED = OWN + "inherited";
 
-    /** The part that was cut to fit the topic: {@code text} or {@code record}. */
+    /** The part that was cut to fit the topic: {@code text}, {@code old_value} or {@code record}. */
     public static final String SHORTENED = OWN + "shortened";
 
     /** The {@link #inputId} of a record that was left out. */
@@ -79,7 +79,7 @@ public final class DeadLetterHeaders {
     /** The stores that lack an update of their table, and to which no replay can give it. */
     public static final String OUTDATED = OWN + "outdated";
 
-    /** The stores of the stream aggregations and processors that the record reaches, with commas between. */
+    /** The stores of the aggregations and processors that the record reaches, with commas between. */
     public static final String STATEFUL = OWN + "stateful";
 
     /** The number of the last edit of the state before the failure; absent if there was none. */

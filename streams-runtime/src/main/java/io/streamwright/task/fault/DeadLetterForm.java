@@ -2,6 +2,7 @@ package io.streamwright.task.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Ascii;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import java.util.Set;
@@ -11,24 +12,42 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * The forms of a dead letter, in order of preference. The texts are cut first, since the record's own topic may have deleted
- * it by the time of a replay. The record is never cut: it is whole or left out.
+ * it by the time of a replay. The record is never cut: it is whole or left out. A table's update loses its old value first.
  */
 enum DeadLetterForm {
-    WHOLE(Integer.MAX_VALUE, true),
-    SHORT_TEXTS(2_048, true),
-    SHORTEST_TEXTS(64, true),
-    WITHOUT_RECORD(2_048, false),
-    SHORTEST(64, false);
+    WHOLE(Integer.MAX_VALUE, Loss.TEXT),
+    SHORT_TEXTS(2_048, Loss.TEXT),
+    SHORTEST_TEXTS(64, Loss.TEXT),
+    WITHOUT_OLD_VALUE(2_048, Loss.OLD_VALUE),
+    SHORTEST_WITHOUT_OLD_VALUE(64, Loss.OLD_VALUE),
+    WITHOUT_RECORD(2_048, Loss.RECORD),
+    SHORTEST(64, Loss.RECORD);
+
+    /** The most that a form leaves out. The names are stored in lower case. */
+    private enum Loss {
+        TEXT,
+        OLD_VALUE,
+        RECORD
+    }
 
     private static final Set<String> TEXTS =
             Set.of(DeadLetterHeaders.MESSAGE, DeadLetterHeaders.STACK_TRACE, DeadLetterHeaders.KEY);
 
     private final int maxFieldBytes;
-    private final boolean hasRecord;
+    private final Loss loss;
 
-    DeadLetterForm(int maxFieldBytes, boolean hasRecord) {
+    DeadLetterForm(int maxFieldBytes, Loss loss) {
         this.maxFieldBytes = maxFieldBytes;
-        this.hasRecord = hasRecord;
+        this.loss = loss;
+    }
+
+    boolean appliesTo(LogRecord whole) {
+        if (loss != Loss.OLD_VALUE) {
+            return true;
+        }
+        var parts = new DeadLetterHeaders(whole.headers());
+        return !parts.text(DeadLetterHeaders.HELD).isEmpty()
+                && !parts.text(DeadLetterHeaders.AGGREGATIONS).isEmpty();
     }
 
     LogRecord of(LogRecord whole) {
@@ -36,6 +55,7 @@ enum DeadLetterForm {
             return whole;
         }
         var parts = new DeadLetterHeaders(whole.headers());
+        boolean hasRecord = loss != Loss.RECORD;
         Headers headers = new RecordHeaders(hasRecord ? parts.ofInput() : LogRecord.NO_HEADERS);
         for (Header header : parts.ofError()) {
             if (TEXTS.contains(header.key()) && header.value() != null) {
@@ -44,7 +64,11 @@ enum DeadLetterForm {
                 headers.add(header);
             }
         }
-        headers.add(DeadLetterHeaders.SHORTENED, (hasRecord ? "text" : "record").getBytes(UTF_8));
+        if (loss == Loss.OLD_VALUE) {
+            // Half an update must not be replayed. Without a holder, it is a derived result like any other.
+            headers.remove(DeadLetterHeaders.OLD_VALUE).remove(DeadLetterHeaders.HELD);
+        }
+        headers.add(DeadLetterHeaders.SHORTENED, Ascii.toLowerCase(loss.name()).getBytes(UTF_8));
         byte[] key = whole.key();
         if (hasRecord) {
             return new LogRecord(-1, whole.timestamp(), key, whole.value(), headers.toArray());

@@ -205,6 +205,9 @@ public final class DeadLetterOutput {
         }
         KafkaException refusal = null;
         for (DeadLetterForm form : DeadLetterForm.values()) {
+            if (!form.appliesTo(whole)) {
+                continue;
+            }
             refusal = appendKeyed(deadLetter, form.of(whole));
             if (!(refusal instanceof RecordTooLargeException)) {
                 break;

@@ -58,10 +58,13 @@ final class SkippedUpdatesTest {
     }
 
     @Test
-    void selectorFailsForACachedUpdate_deadLetterHasBothValues() {
+    void selectorFailsForACachedUpdate_warnsOnce_andDeadLetterHasBothValues() {
         count(builder.table("in"));
         try (var app = new SkippingApp(builder, "record")) {
-            assertThat(warningsOf(app)).isEmpty();
+            assertThat(warningsOf(app))
+                    .singleElement()
+                    .asString()
+                    .contains("stores [derived]", "until its dead letter is replayed");
 
             assertThat(app.records("dead")
                             .get(0)
