@@ -6,6 +6,7 @@ import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.store.TypedStore;
 import io.streamwright.task.timer.StoredTimers;
+import io.streamwright.topology.OperatorNotes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -122,7 +123,7 @@ final class ProcessorFields {
     }
 
     private static boolean belongsToTask(@Nullable Object value) {
-        return value instanceof TaskWideContext
+        return value instanceof OperatorNotes
                 || value instanceof ProcessorContext
                 || value instanceof TypedStore<?, ?>
                 || value instanceof StoredTimers<?, ?>;
