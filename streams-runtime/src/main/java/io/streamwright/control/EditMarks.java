@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,11 @@ public final class EditMarks {
     /** Returns the place of a topic, which stays the same under another application id. */
     public static String placeOf(String applicationId, String topic) {
         return topic.startsWith(applicationId + "-") ? StoreRecord.nameOfTopic(applicationId, topic) : "input " + topic;
+    }
+
+    /** Returns the places that have been edited. */
+    public Set<String> places() {
+        return byPlace.keySet();
     }
 
     /** Returns the number of the last edit; 0 if there was none. */

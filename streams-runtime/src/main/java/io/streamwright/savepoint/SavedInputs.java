@@ -14,6 +14,7 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.KeyIndex;
 import io.streamwright.change.input.RetainedInput;
+import io.streamwright.control.EditMarks;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
@@ -150,8 +151,9 @@ final class SavedInputs {
                 .get(input.partition().partition());
     }
 
-    /** Returns the keys of the tables that have the keys of an input. One that is loaded from it has no others. */
+    /** Returns the keys of the tables that have only the keys of an input, and none from an edit. One that is loaded from it has no others. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input) {
+        Set<String> edited = EditMarks.in(manifest.deployment()).places();
         List<Supplier<KeyIndex>> tables = new ArrayList<>();
         for (String name : readers.storesOn(input.topic(), InputUse.ROWS)) {
             StoreRecord store = requireNonNull(manifest.deployment().get(name));
@@ -159,7 +161,7 @@ final class SavedInputs {
                 return List.of(() -> KeyIndex.EMPTY);
             }
             store.partitioning()
-                    .filter(rows -> rows.keyedBy().equals(Set.of(input.topic())))
+                    .filter(rows -> rows.keyedBy().equals(Set.of(input.topic())) && !edited.contains(name))
                     .map(any -> manifest.changelogs().get(name))
                     .flatMap(changelog -> changelog.partition(input.partition()))
                     .map(SavedTopic.Partition::file)

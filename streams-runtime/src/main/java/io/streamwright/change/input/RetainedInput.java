@@ -114,11 +114,13 @@ public final class RetainedInput {
         List<InputLoss> losses = new ArrayList<>();
         try {
             if (!ofTables.isEmpty() && mayLackTombstones(state)) {
-                // Without the settings, retention explains a missing key as well.
+                // Only a missing key is proof, and without the settings retention explains that as well.
                 losses.add(loss(
                         ofTables,
                         "may have lost the tombstones of saved rows to delete.retention.ms",
-                        mayHaveExpiredTombstones(state) && (isKnown() || startOffset == 0)));
+                        mayHaveExpiredTombstones(state)
+                                && (isKnown() || startOffset == 0)
+                                && !state.keys().apply(partition).isEmpty()));
             }
             if (!ofStreams.isEmpty() && mayLackRecords(state)) {
                 losses.add(loss(

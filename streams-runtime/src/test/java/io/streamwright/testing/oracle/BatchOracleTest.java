@@ -242,6 +242,13 @@ final class BatchOracleTest {
                 .isEmpty();
     }
 
+    @Test
+    @Tag("slow")
+    void savedKeysAreNotThoseOfTheCompactedInput_restoreAsksNothing(
+            @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        check(8, ",LIFETIME", directory);
+    }
+
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
