@@ -93,7 +93,8 @@ class ReleasedCommandsTest {
 
             assertThat(deadLetters(payments))
                     .containsExactlyInAnyOrder("10 VOID", "10 VOID", "100 VOID", "1000 VOID", "10000 VOID");
-            assertThat(payments.sums()).containsExactly("1", "11", "11", "111", "1111", "11111");
+            // The restore has replaced the row, so its correction repeats it once the input is read.
+            assertThat(payments.sums()).containsExactly("1", "11", "11", "111", "1111", "11111", "11111");
         }
     }
 
@@ -122,7 +123,8 @@ class ReleasedCommandsTest {
                     .isOne();
             Payments.run(payments.original());
 
-            assertThat(payments.sums()).containsExactly("1", "1001", "101", "1101", "1111");
+            // The second 1101 is the correction after the restore.
+            assertThat(payments.sums()).containsExactly("1", "1001", "101", "1101", "1101", "1111");
         }
     }
 
