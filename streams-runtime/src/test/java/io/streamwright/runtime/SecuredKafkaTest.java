@@ -530,7 +530,8 @@ final class SecuredKafkaTest {
         runToEnd(app());
         assertThat(harness.read(DeploymentTopic.nameFor(ID)))
                 .map(record -> record.substring(0, record.indexOf('=')))
-                .containsExactlyInAnyOrder("application topics", "counted", "topic grouped-repartition");
+                .containsExactlyInAnyOrder(
+                        "application outputs", "application topics", "counted", "topic grouped-repartition");
     }
 
     @Test

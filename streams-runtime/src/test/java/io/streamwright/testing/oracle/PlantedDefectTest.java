@@ -63,7 +63,7 @@ final class PlantedDefectTest {
                 new Case(Defect.NO_SECOND_READING, LiveCommands.RESTORED, "LIVE_COMMANDS", 8),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
                 new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
-                new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 3),
+                new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 4),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
                 new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4),
                 new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, Judge.STORES, "LIFETIME,SEVERAL_INSTANCES", 6),
