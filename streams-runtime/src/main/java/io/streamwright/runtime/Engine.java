@@ -8,6 +8,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.SubstituteIds;
+import io.streamwright.change.edit.TaskEdits;
 import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.change.replay.TaskReplays;
 import io.streamwright.log.GroupMembership;
@@ -165,6 +166,7 @@ final class Engine {
         definitions.fills().connect(task);
         definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);
+        TaskEdits.connect(task);
     }
 
     private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {

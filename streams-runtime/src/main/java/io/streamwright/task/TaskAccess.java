@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.graph.NodeCalls;
+import io.streamwright.task.graph.TableWrites;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.InputQueue;
@@ -27,6 +28,8 @@ public interface TaskAccess {
     Collection<InputQueue> queues();
 
     NodeCalls nodes();
+
+    TableWrites tables();
 
     Output output();
 

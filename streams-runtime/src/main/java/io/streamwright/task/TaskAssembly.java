@@ -77,7 +77,6 @@ public record TaskAssembly(
                 features.connectSink();
             }
             instance.connectSources().accept(features);
-            features.connectEdits();
             definition.restoredThrough().forEach((store, keeper) -> features.recordSkips(store, keeper, faults));
             context.work().connect(instance.work(), features::post, features::catchUpOf);
             var task = new Task(

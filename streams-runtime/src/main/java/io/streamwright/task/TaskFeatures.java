@@ -1,17 +1,13 @@
 package io.streamwright.task;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
-import io.streamwright.store.RowEdits;
-import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.RecordFaults;
-import io.streamwright.task.graph.FormerRows;
-import io.streamwright.task.graph.ForwardedEdits;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.SkipRecorder;
+import io.streamwright.task.graph.TableWrites;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskTrace;
@@ -25,13 +21,11 @@ import io.streamwright.task.output.Output;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.NodeTime;
 import java.util.Collection;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -91,27 +85,6 @@ final class TaskFeatures implements TaskAccess {
         }
     }
 
-    void connectEdits() {
-        Set<String> edited = definition.stores().stream()
-                .map(TaskStore::name)
-                .filter(name -> !definition.subTopology().stores().contains(name))
-                .flatMap(name -> RowEdits.editedBy(name).stream())
-                .collect(Collectors.toSet());
-        if (!edited.isEmpty()) {
-            addSource(
-                    context.rollback().register(new ForwardedEdits(edited, definition.subTopology(), context, graph)));
-        }
-        Maps.filterKeys(definition.restoredThrough(), edited::contains).forEach((store, keeper) -> {
-            for (InputQueue queue : queues()) {
-                if (context.stores().isRestoredFrom(store, queue.partition())) {
-                    FormerRows rows = context.rollback().register(new FormerRows(store, keeper, queue, context, graph));
-                    addSource(rows);
-                    addSource(rows.removal());
-                }
-            }
-        });
-    }
-
     void recordSkips(String store, String keeper, RecordFaults faults) {
         for (InputQueue queue : intake.inputs().queues().all()) {
             if (context.stores().isRestoredFrom(store, queue.partition())) {
@@ -157,6 +130,11 @@ final class TaskFeatures implements TaskAccess {
     @Override
     public NodeCalls nodes() {
         return graph.calls();
+    }
+
+    @Override
+    public TableWrites tables() {
+        return graph.tables();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.processor.StateStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.Immutables;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import org.jspecify.annotations.Nullable;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-final class TaskFill implements WorkSource, OffsetKeeper {
+final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(TaskFill.class);
     private static final long LOG_INTERVAL_MS = 10_000;
     private static final String STAGE = "fill/stage";
@@ -106,16 +106,6 @@ final class TaskFill implements WorkSource, OffsetKeeper {
         return stage.action() != Stage.Action.CLEAR
                 && (stores.anyLists(stage.earlierStores(), key)
                         || requireNonNull(scan).changed(key));
-    }
-
-    @Override
-    public Precedence precedence() {
-        return Precedence.EXCLUSIVE;
-    }
-
-    @Override
-    public boolean isDue(long nowMs) {
-        return holdsInput();
     }
 
     @Override

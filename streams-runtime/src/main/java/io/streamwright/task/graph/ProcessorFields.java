@@ -1,17 +1,14 @@
 package io.streamwright.task.graph;
 
-import com.google.common.primitives.Primitives;
 import io.streamwright.processor.ProcessorContext;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.store.TypedStore;
 import io.streamwright.task.timer.StoredTimers;
+import io.streamwright.topology.Immutables;
 import io.streamwright.topology.OperatorNotes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +26,6 @@ final class ProcessorFields {
 
     private static final Set<Class<?>> BASE_CLASSES =
             Set.of(Object.class, ContextualProcessor.class, ContextualFixedKeyProcessor.class);
-    private static final Set<Class<?>> IMMUTABLE_TYPES =
-            Set.of(String.class, BigDecimal.class, Instant.class, Duration.class, Logger.class);
 
     private final Object processor;
 
@@ -98,7 +93,7 @@ final class ProcessorFields {
     }
 
     private static boolean isImmutable(Class<?> type) {
-        return Primitives.unwrap(type).isPrimitive() || IMMUTABLE_TYPES.contains(type);
+        return Immutables.isPlainValue(type) || type == Logger.class;
     }
 
     /** An enum can also be a singleton with state. */

@@ -39,6 +39,19 @@ public interface WorkSource {
     /** Called when the task's processors are closed, also for a rewind. */
     default void close() {}
 
+    /** A source of {@link Precedence#EXCLUSIVE} precedence that never waits for anything. */
+    interface Exclusive extends WorkSource {
+        @Override
+        default Precedence precedence() {
+            return Precedence.EXCLUSIVE;
+        }
+
+        @Override
+        default boolean isDue(long nowMs) {
+            return holdsInput();
+        }
+    }
+
     /** When a source runs. Sources of equal precedence run in the order in which they were added. */
     enum Precedence {
         /**

@@ -2,7 +2,7 @@ package io.streamwright.dsl.operator.combine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.dsl.operator.Immutables;
+import io.streamwright.topology.Immutables;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;

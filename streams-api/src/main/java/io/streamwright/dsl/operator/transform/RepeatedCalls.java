@@ -1,8 +1,8 @@
 package io.streamwright.dsl.operator.transform;
 
 import io.streamwright.Strictness;
-import io.streamwright.dsl.operator.Immutables;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.topology.Immutables;
 import io.streamwright.topology.OperatorNotes;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.streamwright.task.graph;
+package io.streamwright.change.edit;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,18 +6,19 @@ import com.google.common.collect.Iterators;
 import io.streamwright.KeyValue;
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.KeyValueStore;
 import io.streamwright.store.RowEdits;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.OperatorWait;
+import io.streamwright.task.graph.TableWrites;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.rollback.TransactionalState;
-import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
-import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -37,13 +38,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class ForwardedEdits implements WorkSource, TransactionalState {
+final class ForwardedEdits implements WorkSource.Exclusive, TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedEdits.class);
     private static final int BATCH_EDITS = 64;
 
     private final TaskContext task;
     private final TableWrites tables;
-    private final NodeCalls calls;
+    private final EditStores edits;
 
     /** The edited stores, each with the first node that uses it. */
     private final Map<String, String> nodes = new LinkedHashMap<>();
@@ -55,11 +56,11 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
     /** The last applied key of the first unfinished store. A scan from its start would pass over all deleted edits again. */
     private @Nullable Bytes lastKey;
 
-    public ForwardedEdits(Set<String> stores, SubTopology part, TaskContext task, ProcessorGraph graph) {
-        this.task = task;
-        this.tables = graph.tables();
-        this.calls = graph.calls();
-        for (TopologyNode node : part.nodes()) {
+    ForwardedEdits(Set<String> stores, TaskAccess access) {
+        this.task = access.context();
+        this.tables = access.tables();
+        this.edits = new EditStores(access);
+        for (TopologyNode node : access.definition().subTopology().nodes()) {
             if (node instanceof ProcessorNode processor) {
                 processor.stores().stream()
                         .filter(stores::contains)
@@ -67,16 +68,6 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
                         .forEach(store -> nodes.putIfAbsent(store, node.name()));
             }
         }
-    }
-
-    @Override
-    public Precedence precedence() {
-        return Precedence.EXCLUSIVE;
-    }
-
-    @Override
-    public boolean isDue(long nowMs) {
-        return holdsInput();
     }
 
     @Override
@@ -90,7 +81,7 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
 
     private boolean hasNextIn(String store) {
         if (batch.isEmpty()) {
-            try (KeyValueIterator<Bytes, byte[]> rest = editsOf(store).range(lastKey, null)) {
+            try (KeyValueIterator<Bytes, byte[]> rest = edits.of(store).range(lastKey, null)) {
                 Iterators.addAll(
                         batch,
                         Iterators.limit(
@@ -109,11 +100,6 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
         return RowEdits.formerUntil(entry.value).isPresent();
     }
 
-    @SuppressWarnings("unchecked") // as RowEdits defines it
-    private KeyValueStore<Bytes, byte[]> editsOf(String store) {
-        return (KeyValueStore<Bytes, byte[]>) task.stores().store(RowEdits.storeOf(store));
-    }
-
     @Override
     public Unit runNext() {
         String store = unfinished.element();
@@ -123,16 +109,11 @@ public final class ForwardedEdits implements WorkSource, TransactionalState {
 
         lastKey = next.key;
         task.cursor().enterWithoutRecord(Math.max(0, edit.timestamp()));
-        editsOf(store).delete(next.key); // outside of the unit, so that a skipped edit is gone too
+        edits.of(store).delete(next.key); // outside of the unit, so that a skipped edit is gone too
         if (isFormerRow(next)) {
             return Unit.STEP;
         }
-        calls.runUnit(
-                requireNonNull(nodes.get(store)),
-                List.of(RowEdits.storeOf(store), next.key),
-                new HeldResult(
-                        next.key.get(), edit.key(), edit.value(), edit.timestamp(), edit.headers(), Optional.empty()),
-                () -> apply(store, edit));
+        edits.runUnit(requireNonNull(nodes.get(store)), store, next.key, edit, () -> apply(store, edit));
         if (!hasNextIn(store)) {
             LOG.info(
                     "task {} has applied the forwarded edits of store {}",

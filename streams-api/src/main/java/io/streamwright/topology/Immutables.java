@@ -1,4 +1,4 @@
-package io.streamwright.dsl.operator;
+package io.streamwright.topology;
 
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Primitives;
@@ -35,8 +35,13 @@ public final class Immutables {
         return BY_CLASS.get(object.getClass());
     }
 
+    /** Returns whether a type is primitive, or a known value class of the JDK. */
+    public static boolean isPlainValue(Class<?> type) {
+        return Primitives.unwrap(type).isPrimitive() || KNOWN.contains(type);
+    }
+
     private static boolean isImmutable(Class<?> type, Set<Class<?>> enclosing) {
-        if (Primitives.unwrap(type).isPrimitive() || type.isEnum() || KNOWN.contains(type)) {
+        if (isPlainValue(type) || type.isEnum()) {
             return true;
         }
         return type.isRecord()

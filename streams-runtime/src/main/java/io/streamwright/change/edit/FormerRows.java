@@ -1,20 +1,20 @@
-package io.streamwright.task.graph;
+package io.streamwright.change.edit;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import io.streamwright.KeyValue;
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.KeyValueStore;
 import io.streamwright.store.RowEdits;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.TableWrites;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.rollback.TransactionalState;
-import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class FormerRows implements WorkSource, TransactionalState {
+final class FormerRows implements WorkSource.Exclusive, TransactionalState {
     private static final int BATCH_ENTRIES = 64;
 
     private final String store;
     private final String node;
     private final InputQueue source;
     private final TaskContext task;
-    private final ProcessorGraph graph;
+    private final TableWrites tables;
+    private final EditStores edits;
     private final Queue<KeyValue<Bytes, byte[]>> batch = new ArrayDeque<>();
 
     private Phase phase = Phase.FINISHED;
@@ -43,12 +44,13 @@ public final class FormerRows implements WorkSource, TransactionalState {
     /** The highest offset that an entry waits for. */
     private long lastOffset;
 
-    public FormerRows(String store, String node, InputQueue source, TaskContext task, ProcessorGraph graph) {
+    FormerRows(String store, String node, InputQueue source, TaskAccess access) {
         this.store = store;
         this.node = node;
         this.source = source;
-        this.task = task;
-        this.graph = graph;
+        this.task = access.context();
+        this.tables = access.tables();
+        this.edits = new EditStores(access);
     }
 
     @Override
@@ -61,16 +63,6 @@ public final class FormerRows implements WorkSource, TransactionalState {
         phase = next;
         nextKey = null;
         batch.clear();
-    }
-
-    @Override
-    public Precedence precedence() {
-        return Precedence.EXCLUSIVE;
-    }
-
-    @Override
-    public boolean isDue(long nowMs) {
-        return holdsInput();
     }
 
     /** Passes over the rows that are in place, so that a rewind causes no transaction. */
@@ -96,7 +88,7 @@ public final class FormerRows implements WorkSource, TransactionalState {
 
     private boolean hasNext() {
         if (batch.isEmpty()) {
-            try (KeyValueIterator<Bytes, byte[]> rest = entries().range(nextKey, null)) {
+            try (KeyValueIterator<Bytes, byte[]> rest = edits.of(store).range(nextKey, null)) {
                 Iterators.addAll(batch, Iterators.limit(rest, BATCH_ENTRIES));
             }
             if (!batch.isEmpty()) {
@@ -105,11 +97,6 @@ public final class FormerRows implements WorkSource, TransactionalState {
             }
         }
         return !batch.isEmpty();
-    }
-
-    @SuppressWarnings("unchecked") // as RowEdits defines it
-    private KeyValueStore<Bytes, byte[]> entries() {
-        return (KeyValueStore<Bytes, byte[]>) task.stores().store(RowEdits.storeOf(store));
     }
 
     /** An edit counts as passed: {@link ForwardedEdits} applies those first. */
@@ -134,20 +121,9 @@ public final class FormerRows implements WorkSource, TransactionalState {
         boolean isDeleted = untilOffsetOf(entry) == RowEdits.DELETED;
         task.cursor().enterWithoutRecord(Math.max(0, row.timestamp()));
         if (isDeleted) {
-            entries().delete(entry.key);
+            edits.of(store).delete(entry.key);
         }
-        graph.calls()
-                .runUnit(
-                        node,
-                        List.of(RowEdits.storeOf(store), entry.key),
-                        new HeldResult(
-                                entry.key.get(),
-                                row.key(),
-                                row.value(),
-                                row.timestamp(),
-                                row.headers(),
-                                Optional.empty()),
-                        () -> supply(row, isDeleted));
+        edits.runUnit(node, store, entry.key, row, () -> supply(row, isDeleted));
         if (!holdsInput()) {
             task.requestCommit();
         }
@@ -159,13 +135,13 @@ public final class FormerRows implements WorkSource, TransactionalState {
         RowEdits.updateOf(task.stores().store(store), saved).ifPresent(row -> {
             ((TableStore<Object, Object>) task.store(store)).write(row.key(), row.value(), row.timestamp(), null);
             if (isDeleted) {
-                graph.tables().update(store, row.key(), null, row.timestamp());
+                tables.update(store, row.key(), null, row.timestamp());
             }
         });
     }
 
     /** Returns the work that removes the entries once the task has passed them all. */
-    public WorkSource removal() {
+    WorkSource removal() {
         return new WorkSource() {
             @Override
             public Precedence precedence() {
@@ -191,7 +167,7 @@ public final class FormerRows implements WorkSource, TransactionalState {
             @Override
             public Unit runNext() {
                 task.cursor().enterWithoutRecord(task.clock().nowMs());
-                entries().delete(batch.remove().key);
+                edits.of(store).delete(batch.remove().key);
                 return Unit.STEP;
             }
         };
