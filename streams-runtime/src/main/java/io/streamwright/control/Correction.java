@@ -2,6 +2,7 @@ package io.streamwright.control;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import io.streamwright.StreamsConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,13 @@ public record Correction(
 
     /** In a changelog, the records behind the range count too, since compaction can replace those in it. */
     public record Range(long startOffset, long endOffset) {}
+
+    /** Words what a user must know before an output is corrected. */
+    public static String conditions(String output) {
+        return "also replace what other producers have written under the table's keys, unless "
+                + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists output:" + output
+                + ". Earlier releases and Kafka Streams send none";
+    }
 
     public TopicPartition keysOf(int partition) {
         return new TopicPartition(topic, kind == Kind.NOTED ? 0 : partition);

@@ -1,7 +1,10 @@
 package io.streamwright.control;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import io.streamwright.topology.SinkDefinition;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,31 +13,37 @@ import java.util.Set;
  *
  * @param stores the nearest stores before the output, from which its rows are computed
  * @param buffers the stores of the suppressions in between
- * @param steps the number of other table operators in between
- * @param operators a hash of the kinds of all table operators before the output; empty if unknown
+ * @param steps the operators without a store in between, by the names of their methods
+ * @param operators a hash of the kinds of all operators from the first tables to the output
+ * @param keyFormat the name of its key serializer; empty if that has none
  * @param isWritten false if the application has since run without the output
  * @param isOutdated whether the output is known to differ from the table
  */
 public record TableOutput(
         Set<String> stores,
         Set<String> buffers,
-        int steps,
+        List<String> steps,
         String operators,
+        String keyFormat,
         Optional<Obstacle> obstacle,
         boolean isWritten,
         boolean isOutdated) {
-    /** The remedy that suits every output. */
-    public static final String REMEDY =
-            "To get exactly the table's rows, write them to a new topic, through a filter or mapping with a new store";
-
     public TableOutput {
         stores = ImmutableSortedSet.copyOf(stores);
         buffers = ImmutableSortedSet.copyOf(buffers);
+        steps = ImmutableList.sortedCopyOf(steps);
     }
 
     /** Words the warning about an output that may differ from its table. */
     public static String warning(String output, String cause) {
-        return "output " + output + " is not corrected, and may keep outdated rows: " + cause + ". " + REMEDY;
+        return "output " + output + " is not corrected, and may keep outdated rows: " + cause + ". " + remedy(output);
+    }
+
+    /** Returns the remedy that works whatever the cause. */
+    public static String remedy(String output) {
+        return output.endsWith(SinkDefinition.TOPIC_SUFFIX)
+                ? "To get exactly the table's rows, mirror it into an empty database table, with a sink of another name"
+                : "To get exactly the table's rows, write them to a new topic, through a filter or mapping with a new store";
     }
 
     public Set<String> storesAndBuffers() {
@@ -42,26 +51,32 @@ public record TableOutput(
     }
 
     public TableOutput with(boolean written, boolean outdated) {
-        return new TableOutput(stores, buffers, steps, operators, obstacle, written, outdated);
+        return new TableOutput(stores, buffers, steps, operators, keyFormat, obstacle, written, outdated);
+    }
+
+    public TableOutput withStores(Set<String> others) {
+        return new TableOutput(others, buffers, steps, operators, keyFormat, obstacle, isWritten, isOutdated);
     }
 
     String toLine() {
         return Fields.join(
                 String.join(",", stores),
                 String.join(",", buffers),
-                steps,
+                String.join(",", steps),
                 operators,
                 obstacle.map(Obstacle::name).orElse(""),
                 isWritten,
-                isOutdated);
+                isOutdated,
+                keyFormat);
     }
 
     static TableOutput parse(Fields line) {
         return new TableOutput(
                 Set.copyOf(line.list(0)),
                 Set.copyOf(line.list(1)),
-                line.integer(2),
+                line.list(2),
                 line.text(3),
+                line.textFrom(7),
                 line.list(4).stream().findAny().map(Obstacle::valueOf),
                 line.flag(5),
                 line.flag(6));

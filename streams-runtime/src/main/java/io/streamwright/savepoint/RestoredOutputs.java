@@ -198,11 +198,8 @@ final class RestoredOutputs implements AutoCloseable {
         unwritten.add(new Unwritten(store, layout, outputs, Maps.filterValues(files, file -> file.records() > 0)));
     }
 
-    /** A database sink has its own check after a restore. */
     private Map<String, TableOutput> described() {
-        return Maps.filterValues(
-                before.outputs().orElse(Map.of()),
-                output -> output.isWritten() && !output.obstacle().equals(Optional.of(Obstacle.DATABASE)));
+        return Maps.filterValues(before.outputs().orElse(Map.of()), TableOutput::isWritten);
     }
 
     private Map<String, TableOutput> describedOf(String store) {
@@ -319,6 +316,9 @@ final class RestoredOutputs implements AutoCloseable {
         unwritten.forEach(keys -> lines.add("correct up to "
                 + keys.files.values().stream().mapToLong(RecordFile::records).sum() + " keys of store " + keys.store
                 + " in its outputs, once the application has caught up"));
+        if (!unwritten.isEmpty()) {
+            lines.add("corrections " + Correction.conditions("TOPIC"));
+        }
         uncorrected.forEach((output, cause) -> lines.add("WARNING: " + TableOutput.warning(output, cause)));
         if (!knowsFormerState() && !plan.shadow.isShadow()) {
             new Deployment(savepoint.manifest.deployment(), Map.of())

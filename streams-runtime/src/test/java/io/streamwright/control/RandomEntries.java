@@ -58,7 +58,8 @@ final class RandomEntries {
                 new Entry.Outputs(byName(() -> new TableOutput(
                         names(),
                         names(),
-                        count(),
+                        some(this::name),
+                        name(),
                         name(),
                         maybe(() -> oneOf(List.of(TableOutput.Obstacle.values()))),
                         flag(),

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -18,10 +23,14 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
@@ -32,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -39,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -46,10 +57,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer of a table's output ends with the table's rows, or the user is told. Two instances run; an order's value is its product. */
@@ -57,6 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CorrectedOutputsTest {
     private static final RestoreOptions OVERWRITE = RestoreOptions.defaults().overwriting();
     private static final View ORDERS = (orders, others) -> to(orders);
+    private static final View MAPPED = (orders, others) -> to(orders.mapValues(product -> product));
 
     @TempDir(factory = InMemoryTempDir.class)
     Path directory;
@@ -342,6 +356,139 @@ final class CorrectedOutputsTest {
         assertThat(warnings).anyMatch(line -> line.contains("output chosen-topics(orders+others) is not filled"));
     }
 
+    static Stream<Named<View>> otherWaysOfAMapping() {
+        return Stream.of(
+                Named.of("a filter instead", (orders, others) -> to(orders.filter((order, product) -> product > 0))),
+                Named.of(
+                        "a filter behind toStream",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .filter((order, product) -> true)
+                                .to("out")),
+                Named.of(
+                        "another key",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream((order, product) -> order + "!")
+                                .to("out")),
+                Named.of(
+                        "a partitioner",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .to("out", Produced.streamPartitioner((topic, key, value, count) -> Optional.empty()))),
+                Named.of(
+                        "another key serde",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .to(
+                                        "out",
+                                        Produced.keySerde(Serdes.serdeFrom(
+                                                (topic, key) -> key.getBytes(StandardCharsets.UTF_16),
+                                                Serdes.String().deserializer())))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherWaysOfAMapping")
+    void wayToTheOutputChanges_warns(View changed) {
+        run(MAPPED, "a=1", "b=0");
+
+        run(changed);
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void peekAndAnExplicitDefaultSerde_doNotWarn() {
+        run(MAPPED, "a=1");
+
+        run((orders, others) -> orders.mapValues(product -> product)
+                .toStream()
+                .peek((order, product) -> {})
+                .to("out", Produced.keySerde(Serdes.String())));
+
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void outerJoinBecomesAnInnerJoin_warns() {
+        run((orders, others) -> to(orders.outerJoin(others, (order, other) -> 1L)), "a=1");
+
+        run((orders, others) -> to(orders.join(others, (order, other) -> 1L)));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void mappingBecomesAFilterWithAStore_isCorrected() {
+        run(MAPPED, "a=1", "b=0");
+
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
+
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void filterAfterAReleaseThatRecordedNoOperators_warnsAtTheFirstStart() {
+        run(ORDERS, "b=0");
+        try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
+            new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
+                    .updateIfNeeded(recorded -> new Deployment(
+                            recorded.stores(),
+                            Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
+        }
+        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
+
+        run(positive);
+        assertThat(warnings).anyMatch(line -> line.contains("if this deployment has changed the operators [filter]"));
+
+        warnings.clear();
+        run(positive);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void restoreReplacesTheRowsOfADatabaseSink_namesIt() {
+        var sink = new InMemorySink<String, Long>();
+
+        restore(backupWithoutSecondOrder((orders, others) -> orders.writeTo("mirror", sink)));
+
+        assertThat(warnings).singleElement().asString().contains("output mirror-", "an empty database table");
+    }
+
+    @Test
+    void anotherProducerHasTheKey_restoreNamesTheSettingThatKeepsItsRow() {
+        close();
+        settings.put("deployment.accepted.changes", "output:out");
+        createTopics();
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        write("out", "o2=7");
+
+        assertThat(app.savepoints().restore(backup, OVERWRITE))
+                .anyMatch(line -> line.contains("other producers") && line.contains("output:TOPIC"));
+
+        run(ORDERS);
+
+        assertThat(table()).hasToString("{o1=1, o2=7}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void formerRowIsTooOldForTheOutput_itsTombstoneGetsALaterTimestamp() {
+        long maxAgeMs = Duration.ofDays(90).toMillis();
+        run(counts("first", "p"), "o1=1");
+        app.cluster().topics().delete("out");
+        app.cluster()
+                .topics()
+                .create(new TopicSpec("out", 1, Map.of("message.timestamp.before.max.ms", Long.toString(maxAgeMs))));
+
+        run(counts("second", "q"));
+
+        assertThat(app.read("out"))
+                .filteredOn(record -> record.value() == null)
+                .singleElement()
+                .matches(tombstone ->
+                        tombstone.timestamp() > app.cluster().timeline().nowMs() - maxAgeMs);
+    }
+
     /** Leaves o2 in the output, and its deletion unread. */
     private Savepoint backupWithoutSecondOrder(View view) {
         run(view, "o1=1");
@@ -360,7 +507,9 @@ final class CorrectedOutputsTest {
     }
 
     private void note(List<String> lines) {
-        lines.stream().filter(line -> line.matches(".*output \\S+ is not .*")).forEach(warnings::add);
+        lines.stream()
+                .filter(line -> line.matches(".*output \\S+ (is not|keeps) .*"))
+                .forEach(warnings::add);
     }
 
     private void run(View view, String... orders) {

@@ -2,6 +2,7 @@ package io.streamwright.change.correct;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
@@ -9,6 +10,7 @@ import io.streamwright.control.Correction;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.EndCheck;
 import io.streamwright.control.Entry;
 import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -42,7 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CorrectionFeed {
     private static final Logger LOG = LoggerFactory.getLogger(CorrectionFeed.class);
-    private static final int MAX_SKIPPED_CHECKS = 60;
 
     private final Map<String, OutputPath> paths;
     private final Supplier<Backlog> backlog;
@@ -50,15 +50,13 @@ public final class CorrectionFeed {
     private final DeploymentWriter writer;
     private final LogClient log;
     private final String applicationId;
-    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private final EndCheck end = new EndCheck("the corrections");
 
     // Volatile: set by the threads that read the deployment record.
     private volatile Entry.Corrections current = Entry.Corrections.NONE;
 
-    // Guarded by isChecking.
+    // Used by one check at a time.
     private long readOffset;
-    private int failures;
-    private long checksToSkip;
 
     public CorrectionFeed(Blueprint topology, TaskLayout layout, Fills fills, DeploymentWriter writer) {
         this.layout = layout;
@@ -83,7 +81,18 @@ public final class CorrectionFeed {
 
     /** Sets the corrections, before any task opens. They must be recorded, and checked against the topology. */
     public void follow(Entry.Corrections corrections) {
+        Sets.difference(corrections.outputs(), current.outputs()).forEach(this::announce);
         current = corrections;
+    }
+
+    private void announce(String output) {
+        String text = "output " + output + " gets corrections once the application has caught up. They "
+                + Correction.conditions(output);
+        if (Objects.requireNonNull(paths.get(output)).mayOmitKeys()) {
+            LOG.warn("{}. Keys that a filter or join without a store keeps from it can get tombstones too", text);
+        } else {
+            LOG.info("{}", text);
+        }
     }
 
     static void warn(String output, String cause) {
@@ -154,25 +163,13 @@ public final class CorrectionFeed {
 
     /** Starts a check for the end of the corrections, if there are any. Call it periodically. */
     public void poll(Executor background, Jitter jitter) {
-        if (!current.isEmpty() && isChecking.compareAndSet(false, true)) {
-            background.execute(() -> {
-                try {
-                    if (checksToSkip-- <= 0) {
-                        removeIfSent(current);
-                    }
-                } catch (KafkaException
-                        | IllegalStateException failure) { // also that of a log which is closed meanwhile
-                    // All instances see the end at once, and their writers fence each other.
-                    checksToSkip = jitter.spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
-                    LOG.info("the end of the corrections is checked again later: {}", failure.toString());
-                } finally {
-                    isChecking.set(false);
-                }
-            });
+        if (!current.isEmpty()) {
+            end.start(background, jitter, this::removeIfSent);
         }
     }
 
-    private void removeIfSent(Entry.Corrections own) {
+    private void removeIfSent() {
+        Entry.Corrections own = current;
         if (isSent(own)) {
             writer.updateIfNeeded(recorded ->
                     recorded.corrections().equals(own) ? recorded.withCorrections(Entry.Corrections.NONE) : recorded);

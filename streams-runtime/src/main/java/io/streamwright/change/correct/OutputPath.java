@@ -138,6 +138,16 @@ public record OutputPath(
         return stream.usesState() ? Optional.of(Obstacle.STATEFUL) : Optional.empty();
     }
 
+    public boolean isOfDatabase() {
+        return obstacle.equals(Optional.of(Obstacle.DATABASE));
+    }
+
+    /** Returns whether the output may lack keys that its stores have, as behind a filter or join without a store. */
+    public boolean mayOmitKeys() {
+        return tables.stream()
+                .anyMatch(table -> table.isDerived() && table.store().isEmpty());
+    }
+
     public Set<String> stores() {
         return storesOf(table -> !table.isBuffer());
     }

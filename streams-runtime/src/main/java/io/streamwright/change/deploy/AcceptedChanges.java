@@ -13,7 +13,8 @@ record AcceptedChanges(Set<String> entries) {
         KEYS,
         VALUES,
         PENDING,
-        OUTDATED;
+        OUTDATED,
+        OUTPUT;
 
         String entryFor(String name) {
             return Ascii.toLowerCase(name()) + ":" + name;

@@ -414,7 +414,14 @@ public final class DeploymentCheck {
                 || !next.stores().isEmpty()
                 || recorded.topics().isPresent();
         if (listsTopics) {
-            next = new OutputCheck(fillCheck, corrections.paths(), recorded, next, report).run();
+            next = new OutputCheck(
+                            fillCheck,
+                            corrections.paths(),
+                            new OutputDescriptions(topology, config),
+                            recorded,
+                            next,
+                            report)
+                    .run();
         }
         return new Comparison(
                 recorded,

@@ -2,15 +2,14 @@ package io.streamwright.change.deploy;
 
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.EndCheck;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Jitter;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,21 +22,15 @@ import org.slf4j.LoggerFactory;
 public final class FillEnd {
     private static final Logger LOG = LoggerFactory.getLogger(FillEnd.class);
 
-    private static final int MAX_SKIPPED_CHECKS = 60;
-
     private final DeploymentWriter writer;
     private final LogTopics topics;
     private final String applicationId;
     private final Supplier<Optional<RowTransit>> recorded;
     private final Jitter jitter;
-    private final AtomicBoolean isChecking = new AtomicBoolean();
+    private final EndCheck check = new EndCheck("the fill");
 
     // Volatile: read before a check starts. Recording the deployment may replace the fill that was verified.
     private volatile Optional<RowTransit> ended = Optional.empty();
-
-    // Guarded by isChecking.
-    private int failures;
-    private long checksToSkip;
 
     FillEnd(
             DeploymentWriter writer,
@@ -55,42 +48,26 @@ public final class FillEnd {
     /** Starts a check, unless there is no fill. Call it periodically. */
     public void poll(Executor background) {
         Optional<RowTransit> fill = recorded.get();
-        if (fill.isPresent() && !fill.equals(ended) && isChecking.compareAndSet(false, true)) {
-            background.execute(() -> {
-                if (removeIfFinished(fill.get())) {
-                    ended = fill;
-                }
-                isChecking.set(false);
-            });
+        if (fill.isPresent() && !fill.equals(ended)) {
+            check.start(background, jitter, () -> removeIfFinished(fill.get()));
         }
     }
 
-    private boolean removeIfFinished(RowTransit transit) {
+    private void removeIfFinished(RowTransit transit) {
         RecordedFill own = transit.recorded();
-        if (checksToSkip > 0) {
-            checksToSkip--;
-            return false;
+        var offsets = new FillOffsets(topics.lastCommittedOffsets(applicationId));
+        Set<String> existing = topics.names();
+        if (!transit.advance(offsets, existing, topics) || !offsets.isFinished(own, existing)) {
+            return;
         }
-        try {
-            var offsets = new FillOffsets(topics.lastCommittedOffsets(applicationId));
-            Set<String> existing = topics.names();
-            if (!transit.advance(offsets, existing, topics) || !offsets.isFinished(own, existing)) {
-                return false;
-            }
-            Deployment before = writer.topic().read().deployment();
-            if (before.fill().filter(entry -> entry.fill().equals(own.fill())).isPresent()) {
-                writer.replace(before, before.withoutFill());
-            }
-            LOG.info(
-                    "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",
-                    applicationId,
-                    own.incomplete());
-            return true;
-        } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
-            // All instances see the end at once, and their writers fence each other.
-            checksToSkip = jitter.spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
-            LOG.info("the end of the fill is checked again later: {}", failure.toString());
-            return false;
+        Deployment before = writer.topic().read().deployment();
+        if (before.fill().filter(entry -> entry.fill().equals(own.fill())).isPresent()) {
+            writer.replace(before, before.withoutFill());
         }
+        LOG.info(
+                "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",
+                applicationId,
+                own.incomplete());
+        ended = Optional.of(transit);
     }
 }

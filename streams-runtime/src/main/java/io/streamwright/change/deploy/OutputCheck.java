@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Correction;
@@ -22,11 +23,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,7 +44,7 @@ final class OutputCheck {
 
     private final FillCheck facts;
     private final Tables tables;
-    private final Map<String, Ancestry> ancestries;
+    private final OutputDescriptions descriptions;
     private final Map<String, OutputPath> paths;
     private final Deployment before;
     private final Deployment next;
@@ -61,12 +60,13 @@ final class OutputCheck {
     OutputCheck(
             FillCheck facts,
             Map<String, OutputPath> paths,
+            OutputDescriptions descriptions,
             Deployment before,
             Deployment next,
             DeploymentReport report) {
         this.facts = facts;
         this.tables = facts.topology().tables();
-        this.ancestries = Ancestry.of(tables);
+        this.descriptions = descriptions;
         this.paths = paths;
         this.before = before;
         this.next = next;
@@ -85,7 +85,7 @@ final class OutputCheck {
         Map<String, TableOutput> outputs = new HashMap<>(Maps.transformEntries(
                 before.outputs().orElse(Map.of()), (name, former) -> former.with(false, missesUpdates(name, former))));
         paths.forEach((name, path) -> {
-            TableOutput now = describe(path);
+            TableOutput now = descriptions.of(path);
             Optional<TableOutput> former = before.outputs()
                     .map(all -> Optional.ofNullable(all.get(name)))
                     .orElseGet(() -> infer(name, path, now));
@@ -132,23 +132,6 @@ final class OutputCheck {
         }
     }
 
-    private TableOutput describe(OutputPath path) {
-        return new TableOutput(
-                path.stores(),
-                path.buffers(),
-                (int) path.tables().stream()
-                        .filter(table -> table.isDerived() && table.store().isEmpty())
-                        .count(),
-                path.streams().stream()
-                        .map(stream -> Objects.requireNonNull(ancestries.get(stream.node()))
-                                .operators())
-                        .sorted()
-                        .collect(Collectors.joining(",")),
-                path.obstacle(),
-                true,
-                false);
-    }
-
     /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */
     private Optional<TableOutput> infer(String name, OutputPath path, TableOutput now) {
         boolean isNew = facts.topology().outputs(facts.applicationId()).contains(name)
@@ -168,6 +151,12 @@ final class OutputCheck {
         Set<String> added =
                 Sets.filter(now.stores(), store -> !isInUse(before.stores().get(store)));
         if (removed.isEmpty() || added.isEmpty()) {
+            if (!writers.isEmpty() && path.mayOmitKeys()) {
+                report.warning("output " + name + " keeps outdated rows if this deployment has changed the operators "
+                        + now.steps()
+                        + " before it, which the earlier release did not record. If they are unchanged, nothing is to be done. "
+                        + TableOutput.remedy(name));
+            }
             return Optional.of(now);
         }
         writers.values().forEach(store -> Ancestry.in(store).ifPresent(its -> removed.removeAll(its.stores())));
@@ -175,31 +164,27 @@ final class OutputCheck {
             warn(name, "no single store is known to have preceded " + added);
             return Optional.of(now);
         }
-        return Optional.of(new TableOutput(
-                Sets.union(Sets.difference(now.stores(), added), removed),
-                now.buffers(),
-                now.steps(),
-                now.operators(),
-                path.obstacle(),
-                true,
-                false));
+        return Optional.of(now.withStores(Sets.union(Sets.difference(now.stores(), added), removed)));
     }
 
     private void checkNew(String name, OutputPath path) {
-        boolean isMirror = path.obstacle().equals(Optional.of(TableOutput.Obstacle.DATABASE)); // it fills itself
-        if (!isMirror && !isFilled(path) && hasRows(path)) {
+        // A mirror fills itself.
+        if (!path.isOfDatabase() && !isFilled(path) && hasRows(path)) {
             warned.add(name);
             report.warning("output " + name
                     + " is not filled: it is new, and gets the existing rows and open windows of its table"
                     + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
-                    + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.REMEDY));
+                    + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.remedy(name)));
         }
     }
 
     private void compare(String name, OutputPath path, TableOutput former, TableOutput now) {
+        if (!former.keyFormat().equals(now.keyFormat())) {
+            warn(name, "its key serializer has changed, and no update replaces a row whose key had other bytes");
+        }
         boolean hasSameStores = former.stores().equals(now.stores());
         boolean hasOtherOperators = hasSameStores
-                ? former.steps() != now.steps()
+                ? !former.steps().equals(now.steps())
                 : !former.operators().equals(now.operators());
         boolean mayDiffer = hasOtherOperators
                 || former.isOutdated()
@@ -227,7 +212,7 @@ final class OutputCheck {
             report.warning(
                     "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
-                            + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.REMEDY));
+                            + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
         }
     }
 
@@ -294,7 +279,9 @@ final class OutputCheck {
         boolean isKept =
                 isOwn && path.stores().stream().map(before.stores()::get).allMatch(OutputCheck::isInUse);
         String obstacle;
-        if (path.obstacle().isPresent()) {
+        if (report.accepts(AcceptedChanges.Kind.OUTPUT, name)) {
+            obstacle = StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists it";
+        } else if (path.obstacle().isPresent()) {
             obstacle = path.obstacle().get().text();
         } else if (!(isOwn ? Set.of(store) : path.stores())
                 .stream()
