@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,15 @@ public final class EditMarks {
     /** Returns the places that have been edited. */
     public Set<String> places() {
         return byPlace.keySet();
+    }
+
+    /** Returns the places with an edit that another state has not had. */
+    public Set<String> placesBeyond(EditMarks other) {
+        return new TreeSet<>(Maps.filterEntries(
+                        byPlace,
+                        place -> !place.getValue().entrySet().stream()
+                                .allMatch(mark -> other.has(place.getKey(), mark.getKey(), mark.getValue() - 1)))
+                .keySet());
     }
 
     /** Returns the number of the last edit; 0 if there was none. */

@@ -2,9 +2,11 @@ package io.streamwright.control;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -23,6 +25,10 @@ public record OutputEnds(Map<String, Topic> topics) {
         Topic topic = topics.get(partition.topic());
         return topic != null
                 && (!topic.id.equals(topicId) || offset >= Iterables.get(topic.offsets, partition.partition(), 0L));
+    }
+
+    public OutputEnds without(Set<String> omitted) {
+        return new OutputEnds(Maps.filterKeys(topics, topic -> !omitted.contains(topic)));
     }
 
     String toFields() {

@@ -18,6 +18,7 @@ import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
@@ -106,6 +107,11 @@ public final class DeadLetterQueue {
      */
     public static DeadLetterQueue of(Map<?, ?> settings) {
         return new DeadLetterQueue(new StreamsConfig(settings), Logs::open, LOG::info, LOG::warn, Set.of());
+    }
+
+    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    public static DeadLetterQueue of(Map<?, ?> settings, LogProvider provider) {
+        return new DeadLetterQueue(new StreamsConfig(settings), provider::open, LOG::info, LOG::warn, Set.of());
     }
 
     /** Returns a copy that reports its progress in lines of text, instead of logging it. */

@@ -177,7 +177,9 @@ final class LiveCapture {
         }
         return new Saved(
                 new Capture(layout.inventory(), draft, progress).finish(found.cut(), copy, /* withRows= */ true),
-                found.outputs());
+                // Below its end, an output with pending corrections has other rows than the savepoint.
+                found.outputs()
+                        .without(layout.inventory().deployment().corrections().outputs()));
     }
 
     private interface Closing extends AutoCloseable {

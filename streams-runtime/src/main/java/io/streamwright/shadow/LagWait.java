@@ -3,6 +3,7 @@ package io.streamwright.shadow;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.StoppedApplication;
@@ -11,8 +12,6 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.loop.Clock;
-import io.streamwright.loop.Pause;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.Collection;
@@ -44,19 +43,21 @@ final class LagWait {
     private final ShadowTopics names;
     private final ShadowRecord record;
     private final Consumer<String> progress;
-    private final Clock clock = Clock.system();
+    private final CommandTime time;
 
     /** Whether a range of offsets has records, and not only markers and aborted ones. */
     private final Map<Span, Boolean> scanned = new HashMap<>();
 
-    private long reportedMs = clock.monotonicMs();
+    private long reportedMs;
 
-    LagWait(StoppedApplication shadow, ShadowRecord record, Consumer<String> progress) {
+    LagWait(StoppedApplication shadow, ShadowRecord record, CommandTime time, Consumer<String> progress) {
         this.shadow = shadow;
         this.topics = shadow.log().topics();
         this.names = new ShadowTopics(shadow.id());
         this.record = record;
         this.progress = progress;
+        this.time = time;
+        this.reportedMs = time.monotonicMs();
     }
 
     /** Waits only for the shadow, whose commits may be far more frequent than the original's. */
@@ -179,7 +180,7 @@ final class LagWait {
                 if (waitedMs > MAX_STALL_MS) {
                     throw new TimeoutException(group + " has an open transaction on its offsets", undecided);
                 }
-                Pause.forMs(POLL_MS);
+                time.sleepMs(POLL_MS);
                 // A busy application always has one open. An offset that has moved is recent enough.
                 Map<TopicPartition, Long> now = offsetsOf(group);
                 pending.removeIf(input -> !Objects.equals(first.get(input), now.get(input)));
@@ -232,7 +233,7 @@ final class LagWait {
      */
     private Set<TopicPartition> awaitOffsets(String group, Collection<Span> targets, long maxStallMs) {
         Set<Span> behind = Set.of();
-        long movedMs = clock.monotonicMs();
+        long movedMs = time.monotonicMs();
 
         while (true) {
             Map<TopicPartition, Long> offsets = offsetsOf(group);
@@ -242,7 +243,7 @@ final class LagWait {
                     .map(target ->
                             new Span(target.partition, offsets.getOrDefault(target.partition, 0L), target.endOffset))
                     .collect(Collectors.toSet());
-            long nowMs = clock.monotonicMs();
+            long nowMs = time.monotonicMs();
             if (!behind.isEmpty() && !behind.equals(before)) {
                 movedMs = nowMs;
             } else if (behind.stream().noneMatch(this::hasRecords) || nowMs - movedMs > maxStallMs) {
@@ -259,7 +260,7 @@ final class LagWait {
                                 .sum());
             }
             scanned.keySet().retainAll(behind);
-            Pause.forMs(POLL_MS);
+            time.sleepMs(POLL_MS);
         }
     }
 

@@ -31,6 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param dueBelow the ends of both topics before the wait for both sides
  * @param recentBelow their ends after it
+ * @param mayRepeat whether the original was restored or reset
  */
 record OutputScan(
         LogClient log,
@@ -38,18 +39,25 @@ record OutputScan(
         ShadowRecord.Beginning beginning,
         Map<TopicPartition, Long> dueBelow,
         Map<TopicPartition, Long> recentBelow,
-        BiFunction<String, LogRecord, byte[]> values) {
+        BiFunction<String, LogRecord, byte[]> values,
+        boolean mayRepeat) {
     private static final int MAX_BUFFERED_RECORDS = 100_000;
     private static final int EXAMPLES_PER_FINDING = 5;
 
-    ComparedOutput compare(String output, boolean hasEvents) {
+    /**
+     * Caches and repartition topics can give a changing key different values for one timestamp. So changing keys differ only if that has happened this
+     * often, and none of them has had equal values for a timestamp during the wait.
+     */
+    private static final int MIN_CONFLICTS = 10;
+
+    ComparedOutput compare(String output, boolean hasEvents, Consumer<String> progress) {
         try (var prints = new FingerprintSort(MAX_BUFFERED_RECORDS)) {
             for (TopicPartition partition : recentBelow.keySet()) {
                 if (names.declaredName(partition.topic()).equals(output)) {
                     read(partition, hasEvents, prints);
                 }
             }
-            return count(output, Iterators.peekingIterator(prints.sorted()));
+            return count(output, Iterators.peekingIterator(prints.sorted()), progress);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -94,30 +102,60 @@ record OutputScan(
         });
     }
 
-    private ComparedOutput count(String output, PeekingIterator<Fingerprint> sorted) {
-        Map<Finding, Long> counts = new EnumMap<>(Finding.class);
-        ListMultimap<Finding, Example> examples =
-                MultimapBuilder.enumKeys(Finding.class).arrayListValues().build();
+    private ComparedOutput count(String output, PeekingIterator<Fingerprint> sorted, Consumer<String> progress) {
+        var byValues = new Findings();
+        var byTimestamps = new Findings();
+        long conflicts = 0;
+        long repeats = 0;
+        boolean anyInStep = false;
         while (sorted.hasNext()) {
-            var key = new KeyComparison(sorted);
-            key.findings().forEach((finding, count) -> {
-                counts.merge(finding, count, Long::sum);
-                if (finding != Finding.AGREES && examples.get(finding).size() < EXAMPLES_PER_FINDING) {
-                    examples.put(
-                            finding,
-                            new Example(
-                                    finding,
-                                    key.lastOfOriginal().flatMap(print -> fetch(output, print.place())),
-                                    key.lastOfShadow().flatMap(print -> fetch(names.copyOf(output), print.place()))));
-                }
-            });
+            var key = new KeyComparison(sorted, mayRepeat);
+            Map<Finding, Long> findings = key.findings();
+            long ofKey = findings.isEmpty() ? 0 : key.conflicts();
+            byValues.add(key, findings);
+            byTimestamps.add(key, ofKey > 0 ? Map.of(Finding.DIFFERS, 1L) : findings);
+            conflicts += ofKey;
+            repeats += key.repeats();
+            anyInStep = anyInStep || key.changesInStep();
         }
-        return new ComparedOutput(output, counts, List.copyOf(examples.values()));
+        if (repeats > 0) {
+            progress.accept("left out " + repeats + " events of " + output
+                    + " that the original has repeated after a restore or reset");
+        }
+        Findings found = conflicts >= MIN_CONFLICTS && !anyInStep ? byTimestamps : byValues;
+        return new ComparedOutput(
+                output,
+                found.counts,
+                found.examples.entries().stream()
+                        .map(example -> exampleOf(output, example.getKey(), example.getValue()))
+                        .toList());
+    }
+
+    private Example exampleOf(String output, Finding finding, KeyComparison key) {
+        return new Example(
+                finding,
+                key.lastOfOriginal().flatMap(print -> fetch(output, print.place())),
+                key.lastOfShadow().flatMap(print -> fetch(names.copyOf(output), print.place())));
     }
 
     private Optional<LogRecord> fetch(String topic, Fingerprint.Place place) {
         List<LogRecord> found = new ArrayList<>();
         scan(new TopicPartition(topic, place.partition()), place.offset(), place.offset() + 1, found::add);
         return found.stream().findFirst();
+    }
+
+    private static final class Findings {
+        final Map<Finding, Long> counts = new EnumMap<>(Finding.class);
+        final ListMultimap<Finding, KeyComparison> examples =
+                MultimapBuilder.enumKeys(Finding.class).arrayListValues().build();
+
+        void add(KeyComparison key, Map<Finding, Long> findings) {
+            findings.forEach((finding, count) -> {
+                counts.merge(finding, count, Long::sum);
+                if (finding != Finding.AGREES && examples.get(finding).size() < EXAMPLES_PER_FINDING) {
+                    examples.put(finding, key);
+                }
+            });
+        }
     }
 }

@@ -12,10 +12,14 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
+import io.streamwright.replay.DeadLetterQueue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,8 @@ final class Party implements AutoCloseable {
     final RunningInstances instances;
     final Optional<String> deadLetterTopic;
 
+    private final StreamsConfig settings;
+    private final LogProvider logs;
     private final CommandTime time;
     private final long timeoutMs;
     private final Supplier<DrainRun> drain;
@@ -39,12 +45,15 @@ final class Party implements AutoCloseable {
     Party(
             StoppedApplication application,
             StreamsConfig settings,
+            LogProvider logs,
             CommandTime time,
             long timeoutMs,
             Consumer<String> progress) {
         this.application = application;
         this.instances = new RunningInstances(application, time, settings.topicSettings());
         this.deadLetterTopic = Optional.ofNullable(settings.deadLetterQueueTopic());
+        this.settings = settings;
+        this.logs = logs;
         this.time = time;
         this.timeoutMs = timeoutMs;
         this.drain = Suppliers.memoize(() -> new DrainRun(application, instances, time, progress));
@@ -60,6 +69,28 @@ final class Party implements AutoCloseable {
 
     DeploymentImage readImage() {
         return application.readImage();
+    }
+
+    /** Returns an upper bound for the number of records in a topic; 0 if it is missing. */
+    long sizeOf(String topic) {
+        Set<TopicPartition> partitions = application.partitionsOf(Set.of(topic));
+        return sum(topics().endOffsets(partitions)) - sum(topics().startOffsets(partitions));
+    }
+
+    boolean isUnwritten(String topic) {
+        return sum(topics().endOffsets(application.partitionsOf(Set.of(topic)))) == 0;
+    }
+
+    private static long sum(Map<TopicPartition, Long> offsets) {
+        return offsets.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    DeadLetterQueue deadLettersIn(String topic) {
+        Map<String, Object> own = new HashMap<>(settings.originals());
+        own.put(StreamsConfig.APPLICATION_ID_CONFIG, id());
+        own.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, topic);
+        own.remove(StreamsConfig.SHADOW_OF_CONFIG);
+        return DeadLetterQueue.of(own, logs);
     }
 
     /** Fences other commands, and returns all that they have asked for. */
@@ -111,6 +142,15 @@ final class Party implements AutoCloseable {
         drain().obstacleAfter(timeoutMs).ifPresent(obstacle -> {
             throw new SwitchException("application " + id() + " was not drained: " + obstacle);
         });
+    }
+
+    /** Like {@link #stopAt}, and returns the times of the operators of some stores. */
+    ReportedTimes timesAt(Cut cut, Map<TopicPartition, Long> ends, Map<String, StoreRecord> stores) {
+        var times = new ReportedTimes(stores);
+        do {
+            stopAt(cut, ends);
+        } while (times.add(drain().offsets()));
+        return times;
     }
 
     /** Ends a cut, if there is one. It commits in any case, and so fails if another command has begun. */

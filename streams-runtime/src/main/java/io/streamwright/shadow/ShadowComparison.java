@@ -6,13 +6,17 @@ import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Rewind;
+import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
-import io.streamwright.loop.Pause;
+import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,12 +118,16 @@ public final class ShadowComparison {
      */
     public List<ComparedOutput> run(Consumer<String> progress) {
         StoppedApplication.requireLog(settings, "compared");
+        return run(Logs.installed(), CommandTime.SYSTEM, progress);
+    }
+
+    List<ComparedOutput> run(LogProvider logs, CommandTime time, Consumer<String> progress) {
         Map<String, Object> clients = new HashMap<>(settings.originals());
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
-        try (LogClient log = Logs.open(settings.bootstrapServers(), clients)) {
+        try (LogClient log = logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
             if (settings.getString(StreamsConfig.SHADOW_OF_CONFIG) != null) {
-                awaitFirstStart(log, names, progress);
+                awaitFirstStart(log, names, time, progress);
             }
             ShadowRecord shadow = ShadowRecord.require(log, names);
             Preconditions.checkArgument(
@@ -128,31 +136,49 @@ public final class ShadowComparison {
                     names.id(),
                     shadow.original());
             var application = new StoppedApplication(names.id(), log);
-            var lag = new LagWait(application, shadow, progress);
+            var lag = new LagWait(application, shadow, time, progress);
             lag.awaitShadow(); // a shadow that is far behind would leave most keys undecided
             Set<String> outputs = outputs(log.topics().names(), names);
             Set<String> both = Sets.union(outputs, Set.copyOf(Collections2.transform(outputs, names::copyOf)));
             Map<TopicPartition, Long> due = log.topics().stableOffsets(application.partitionsOf(both));
             lag.await();
-            Pause.forMs(settleTime.toMillis());
+            time.sleepMs(settleTime.toMillis());
             var scan = new OutputScan(
                     log,
                     names,
                     shadow.beginning(),
                     due,
                     log.topics().endOffsets(application.partitionsOf(both)),
-                    values);
+                    values,
+                    mayHaveRepeated(log, shadow.original()));
+            Map<String, TableOutput> tables =
+                    application.readImage().deployment().outputs().orElse(Map.of());
             List<ComparedOutput> results = new ArrayList<>();
             for (String output : outputs) {
                 progress.accept("reading " + output + " and its copy");
-                results.add(scan.compare(output, events.contains(output)));
+                ComparedOutput result = scan.compare(output, events.contains(output), progress);
+                results.add(result);
+                boolean isTable = tables.containsKey(output)
+                        && tables.get(output).obstacle().isEmpty();
+                if (!isTable && result.count(Finding.DIFFERS) + result.count(Finding.UNDECIDED) > 0) {
+                    progress.accept("output " + output
+                            + " was compared by the last value of each key. If it holds events, their order may differ: use --events "
+                            + output);
+                }
             }
             return results;
         }
     }
 
+    /** A restore or reset makes an application write its events again. */
+    private static boolean mayHaveRepeated(LogClient log, String original) {
+        return !new DeploymentTopic(log, original)
+                .readIfAllowed().events().rewinds().values().stream().allMatch(Rewind.NOTHING::equals);
+    }
+
     /** A script launches the shadow and the comparison together. */
-    private static void awaitFirstStart(LogClient log, ShadowTopics names, Consumer<String> progress) {
+    private static void awaitFirstStart(
+            LogClient log, ShadowTopics names, CommandTime time, Consumer<String> progress) {
         for (long waitedMs = 0; waitedMs < MAX_START_MS; waitedMs += POLL_MS) {
             if (ShadowRecord.read(log, names).filter(ShadowRecord::hasStarted).isPresent()) {
                 return;
@@ -160,7 +186,7 @@ public final class ShadowComparison {
             if (waitedMs == 0) {
                 progress.accept("waiting for " + names.id() + " to start");
             }
-            Pause.forMs(POLL_MS);
+            time.sleepMs(POLL_MS);
         }
     }
 

@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retires an application and makes its shadow live, while both run. Each input record has its results from exactly one of them.
+ * Retires an application and makes its shadow live, while both run. Each input record has its results from exactly one of them. Where the switch
+ * cannot show that, it is refused until the risk is {@linkplain #accepting accepted}.
  *
  * <p>Immutable. If a switch is interrupted, both may stand still until it is repeated or cancelled.
  */
@@ -136,9 +137,9 @@ public final class ShadowSwitch {
                 StoppedApplication other = ofOriginal.map(this::open).orElse(null)) {
             ShadowRecord record = ShadowRecord.require(application.log(), new ShadowTopics(application.id()));
             var followed = new StoppedApplication(record.original(), (other == null ? application : other).log());
-            try (var shadow = new Party(application, settings, time, timeoutMs, options.progress());
-                    var original =
-                            new Party(followed, ofOriginal.orElse(settings), time, timeoutMs, options.progress())) {
+            try (var shadow = new Party(application, settings, logs(), time, timeoutMs, options.progress());
+                    var original = new Party(
+                            followed, ofOriginal.orElse(settings), logs(), time, timeoutMs, options.progress())) {
                 return action.apply(new SwitchRun(original, shadow, record, options, time));
             }
         }
@@ -148,6 +149,10 @@ public final class ShadowSwitch {
         if (provider.isEmpty()) {
             StoppedApplication.requireLog(config, "switched");
         }
-        return StoppedApplication.openEvenIfRunning(config, provider.orElseGet(Logs::installed));
+        return StoppedApplication.openEvenIfRunning(config, logs());
+    }
+
+    private LogProvider logs() {
+        return provider.orElseGet(Logs::installed);
     }
 }

@@ -4,12 +4,8 @@ import com.google.common.collect.Collections2;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.change.input.InputLoss;
-import io.streamwright.change.input.InputReaders;
-import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
@@ -33,7 +29,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 
-/** Finds what would keep a switch from being exact. It changes nothing. Confined to one thread. */
+/**
+ * Lets a switch go ahead unasked only where it is known to be exact. It changes nothing. Confined to one thread.
+ *
+ * <p>That takes the same inputs, operators that {@linkplain OperatorTime#UNREPEATABLE repeat their results}, the {@linkplain TimeAlignment same
+ * times}, {@linkplain StateCheck whole state}, the {@linkplain SkipCheck same skipped records}, and {@linkplain TableCheck outputs with the shadow's rows}.
+ */
 final class SwitchCheck {
     private final Party original;
     private final Party shadow;
@@ -108,20 +109,8 @@ final class SwitchCheck {
         checkRunning(original);
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();
-        Set<String> partial = partialInputs(own);
-        if (!partial.isEmpty()) {
-            ask(
-                    "partial-state",
-                    "the shadow's state may lack records of " + partial
-                            + ": it began behind them without a savepoint, or retention or compaction had removed them. Start it from a new savepoint. If its results do not depend on them");
-        }
-        Set<String> inexact = Sets.difference(tables, record.beginning().exactOutputs());
-        if (record.beginning().skipsInput() && !inexact.isEmpty()) {
-            ask(
-                    "partial-correction",
-                    "the shadow began neither at the first input records nor with a savepoint of the running original. If it is enough to correct the keys of "
-                            + inexact + " that were written since its first start");
-        }
+        new StateCheck(shadow, record, image.deployment(), own).ask(check);
+        tables.forEach(new TableCheck(shadow, record, image.deployment(), own, check)::beforeCorrecting);
         if (!readCopies().isEmpty()) {
             ask(
                     "own-output",
@@ -131,34 +120,7 @@ final class SwitchCheck {
         askAboutWallClock(Maps.filterKeys(
                 shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
         check.conclude();
-        List<String> warnings = new ArrayList<>(warnings(own));
-        Sets.difference(image.deployment().corrections().outputs(), tables)
-                .forEach(
-                        output -> warnings.add(
-                                "output " + output
-                                        + " is not corrected yet after the original's restore or rebuild, and may keep outdated rows. Let the original catch up first, or name the output with --correct"));
-        return warnings;
-    }
-
-    private Set<String> partialInputs(Deployment own) {
-        ShadowRecord.Beginning beginning = record.beginning();
-        InputReaders readers = InputReaders.in(own.stores(), Map.of());
-        if (beginning.skipsInput()) {
-            return beginning.hasState()
-                    ? beginning.partialInputs().orElse(Set.of())
-                    : readers.uses().rowKeySet();
-        }
-        return beginning
-                .partialInputs()
-                .orElseGet(() -> RetainedInput.losses(
-                                shadow.application.log(),
-                                Maps.toMap(shadow.application.partitionsOf(record.inputs()), any -> 0L),
-                                readers,
-                                RetainedInput.State.EMPTY)
-                        .stream()
-                        .filter(InputLoss::isLikely)
-                        .map(InputLoss::topic)
-                        .collect(Collectors.toSet()));
+        return warnings(image.deployment(), own);
     }
 
     private void checkRunning(Party party) {
@@ -188,16 +150,11 @@ final class SwitchCheck {
                         + original.id() + " (docs/deployment.md)"));
     }
 
-    private List<String> warnings(Deployment own) {
-        History history = History.of(original.application.log(), original.id());
-        Optional<RecordedTopics> ofOriginal = history.image().deployment().topics();
+    private List<String> warnings(Deployment recorded, Deployment own) {
+        Optional<RecordedTopics> ofOriginal = recorded.topics();
         List<String> lines = new ArrayList<>();
-        if (history.hasReplays()) {
-            lines.add("the shadow lacks any dead letters that " + original.id()
-                    + " has replayed since the shadow's beginning");
-        }
         for (String output : Sets.difference(outputs, tables)) {
-            if (isEmpty(output) && !isEmpty(names.copyOf(output))) {
+            if (shadow.isUnwritten(output) && !shadow.isUnwritten(names.copyOf(output))) {
                 lines.add("output " + output
                         + " is empty, and the results so far stay in its copy. If it is a table, use --correct "
                         + output);
@@ -213,19 +170,14 @@ final class SwitchCheck {
                 .filter(differing -> !differing.isEmpty())
                 .ifPresent(differing -> lines.add("only one version read " + differing + " at its start"));
         shadow.deadLetterTopic
-                .filter(topic -> !isEmpty(topic))
+                .filter(topic -> !shadow.isUnwritten(topic))
                 .ifPresent(topic -> lines.add("the dead letters of " + original.id() + " in " + topic
                         + " cannot be replayed once it is retired (docs/shadows.md)"));
         return Lists.transform(lines, line -> "WARNING: " + line);
     }
 
-    private boolean isEmpty(String topic) {
-        return shadow.topics().endOffsets(shadow.application.partitionsOf(Set.of(topic))).values().stream()
-                .allMatch(end -> end == 0);
-    }
-
     /** Checks what the tasks have reported in the cut. */
-    void atCut(TimeAlignment times) {
+    void atCut(TimeAlignment times, Set<String> unreported) {
         for (Party party : List.of(original, shadow)) {
             askAboutWallClock(party.drain().offsets());
             refuseSinks(party, Inventory.topicsOf(party.drain().offsets().keySet()));
@@ -245,13 +197,33 @@ final class SwitchCheck {
                         + ", because the original was rewound. Try again when that has caught up");
             }
         });
-        if (!times.unmatched.isEmpty()) {
+        if (!unreported.isEmpty()) {
+            ask(
+                    "other-windows",
+                    "the tasks that read " + unreported
+                            + " have not reported all times of their operators, as after a restart during the drain. Try again. If their results around the switch may be missing or repeated");
+        } else if (!times.unmatched.isEmpty()) {
             ask(
                     "other-windows",
                     "the operators with the stores " + times.unmatched
                             + " depend on event time, and differ between the versions in their names, windows, partitions or timestamps. If their results around the switch may be missing or repeated");
         }
         check.conclude();
+    }
+
+    /** Checks what both sides have written up to the cut, and returns the lines to report. */
+    List<String> whenAligned() {
+        Set<String> uncorrected = Sets.difference(outputs, tables);
+        new SkipCheck(original, shadow, record.beginning(), check).run(uncorrected);
+        List<String> lines = new TableCheck(
+                        shadow,
+                        record,
+                        original.readImage().deployment(),
+                        shadow.readImage().deployment(),
+                        check)
+                .compare(uncorrected);
+        check.conclude();
+        return lines;
     }
 
     private void askAboutInputs(Set<String> ofOriginal, Set<String> ofShadow) {
@@ -275,7 +247,7 @@ final class SwitchCheck {
             ask(
                     "wall-clock",
                     "the tasks that read " + inputs
-                            + " have punctuations, timers or waits that depend on the wall clock, and so differ between two applications. If their results around the switch may be missing or repeated");
+                            + " depend on timing, which differs between two applications: they use the wall clock, or have a processor with stores, timers or punctuations whose records can arrive in another order. If their results around the switch may be missing or repeated");
         }
     }
 

@@ -48,9 +48,11 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         }
         List<String> lines = new ArrayList<>(check.beforeCut());
         lines.add("drain " + original.id() + " and " + shadow.id()
-                + " at the same offsets, and compare their windows and timers");
+                + " at the same offsets, and compare their windows, timers, dead letters and small tables");
         lines.add("retire " + original.id());
-        options.tables().forEach(table -> lines.add("write the rows that differ to " + table));
+        options.tables()
+                .forEach(table -> lines.add("write the rows that differ to " + table + ", at present "
+                        + new TableCorrection(shadow, record.beginning(), table).count()));
         lines.add("let " + shadow.id() + " write " + check.outputs());
         return lines;
     }
@@ -85,7 +87,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
             if (!own.isLive()) {
                 goLive(Sets.union(
                         options.tables(),
-                        earlier.filter(any -> !options.accepted().contains("uncorrected"))
+                        earlier.filter(any -> !options.accepted().contains(TableCheck.UNCORRECTED))
                                 .map(Entry.Retirement::correctedTables)
                                 .orElse(Set.of())));
             }
@@ -217,22 +219,19 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 original.readImage().deployment().stores();
         Map<String, StoreRecord> shadowStores = shadow.readImage().deployment().stores();
         options.progress().accept("draining both applications at the same offsets");
-        original.stopAt(ofOriginal, Map.of());
+        ReportedTimes originalTimes = original.timesAt(ofOriginal, Map.of(), originalStores);
         while (true) {
-            shadow.stopAt(own, original.drain().inputOffsets());
-            var times = new TimeAlignment(
-                    originalStores,
-                    shadowStores,
-                    original.drain().offsets(),
-                    shadow.drain().offsets());
-            check.atCut(times);
+            ReportedTimes shadowTimes = shadow.timesAt(own, original.drain().inputOffsets(), shadowStores);
+            var times = new TimeAlignment(originalTimes, shadowTimes);
+            check.atCut(times, Sets.union(originalTimes.incomplete, shadowTimes.incomplete));
             if (times.forOriginal.isEmpty() && times.forShadow.isEmpty()) {
+                check.whenAligned().forEach(options.progress());
                 return own;
             }
             own = own.raisedTo(times.forShadow);
             if (!times.forOriginal.isEmpty()) {
                 ofOriginal = ofOriginal.raisedTo(times.forOriginal);
-                original.stopAt(ofOriginal, Map.of());
+                originalTimes = original.timesAt(ofOriginal, Map.of(), originalStores);
             }
         }
     }

@@ -41,7 +41,8 @@ final class TableCorrection {
     private final List<Consumer<TransactionalWriter>> batch = new ArrayList<>();
 
     private long batchBytes;
-    private long written;
+    private long changed;
+    private long surplus;
     private long undecided;
 
     TableCorrection(Party shadow, ShadowRecord.Beginning beginning, String output) {
@@ -51,14 +52,16 @@ final class TableCorrection {
         this.copy = new ShadowTopics(shadow.id()).copyOf(output);
     }
 
+    /** Compares the two topics, and writes nothing. Call either this or {@link #run}, once. */
+    Differences count() {
+        return compare(shadow.settledEnds(Set.of(output, copy)), any -> {});
+    }
+
     void run(Consumer<String> progress) {
         Map<TopicPartition, Long> ends = shadow.settledEnds(Set.of(output, copy));
-        try (var byKey = new FingerprintSort(MAX_BUFFERED_RECORDS);
-                var byPlace = new FingerprintSort(MAX_BUFFERED_RECORDS)) {
-            ends.forEach((partition, end) -> read(partition, end, byKey));
-            boolean knowsFirstRows = !beginning.skipsInput() || hasAllRecords();
-            for (PeekingIterator<Fingerprint> keys = Iterators.peekingIterator(byKey.sorted()); keys.hasNext(); ) {
-                decideNext(keys, knowsFirstRows, byPlace);
+        try (var byPlace = new FingerprintSort(MAX_BUFFERED_RECORDS)) {
+            if (compare(ends, byPlace::add).surplus > 0) {
+                progress.accept("deleting " + surplus + " keys of " + output + ", which the shadow lacks");
             }
             for (PeekingIterator<Fingerprint> wanted = Iterators.peekingIterator(byPlace.sorted());
                     wanted.hasNext(); ) {
@@ -68,11 +71,24 @@ final class TableCorrection {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        progress.accept("corrected " + written + " rows of " + output);
+        progress.accept("corrected " + (changed + surplus) + " rows of " + output);
         if (undecided > 0) {
             progress.accept(
                     "WARNING: " + undecided + " rows of " + output
                             + " stay as the original has written them. The shadow has not changed them since its savepoint, and their values of that time may be compacted or deleted");
+        }
+    }
+
+    private Differences compare(Map<TopicPartition, Long> ends, Consumer<Fingerprint> writes) {
+        try (var byKey = new FingerprintSort(MAX_BUFFERED_RECORDS)) {
+            ends.forEach((partition, end) -> read(partition, end, byKey));
+            boolean knowsFirstRows = !beginning.skipsInput() || hasAllRecords();
+            for (PeekingIterator<Fingerprint> keys = Iterators.peekingIterator(byKey.sorted()); keys.hasNext(); ) {
+                decideNext(keys, knowsFirstRows, writes);
+            }
+            return new Differences(changed, surplus, undecided);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -105,7 +121,7 @@ final class TableCorrection {
     }
 
     /** A key that the shadow has not written has the value that the original had given it before the shadow's beginning. */
-    private void decideNext(PeekingIterator<Fingerprint> keys, boolean knowsFirstRows, FingerprintSort writes) {
+    private void decideNext(PeekingIterator<Fingerprint> keys, boolean knowsFirstRows, Consumer<Fingerprint> writes) {
         Map<Integer, Fingerprint> present = new HashMap<>();
         Map<Integer, Fingerprint> early = new HashMap<>();
         Map<Integer, Fingerprint> copied = new HashMap<>();
@@ -131,7 +147,12 @@ final class TableCorrection {
             Fingerprint now = present.get(partition);
             if (value != (now == null ? Fingerprint.ABSENT : now.value())) {
                 Place from = source.place();
-                writes.add(new Fingerprint(
+                if (value == Fingerprint.ABSENT) {
+                    surplus++;
+                } else {
+                    changed++;
+                }
+                writes.accept(new Fingerprint(
                         from.isCopy() ? 1 : 0,
                         partition,
                         value,
@@ -186,8 +207,21 @@ final class TableCorrection {
         if (!batch.isEmpty()) {
             shadow.instances.commit(writer -> batch.forEach(row -> row.accept(writer)));
         }
-        written += batch.size();
+
         batch.clear();
         batchBytes = 0;
+    }
+
+    /** The rows in which an output differs from the shadow's table. */
+    record Differences(long changed, long surplus, long undecided) {
+        boolean exist() {
+            return changed + surplus + undecided > 0;
+        }
+
+        @Override
+        public String toString() {
+            return changed + " keys to update and " + surplus + " keys to delete"
+                    + (undecided == 0 ? "" : ", beside " + undecided + " that only the original has written");
+        }
     }
 }

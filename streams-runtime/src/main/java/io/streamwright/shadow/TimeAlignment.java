@@ -3,17 +3,12 @@ package io.streamwright.shadow;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashBiMap;
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
-import io.streamwright.control.StoreRecord;
-import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,8 +20,6 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds the next step that brings the operators of two applications to the same event time.
@@ -46,16 +39,9 @@ final class TimeAlignment {
     /** The operators on whose time results depend, and that have no counterpart to agree with. */
     final Set<String> unmatched = new TreeSet<>();
 
-    TimeAlignment(
-            Map<String, StoreRecord> originalStores,
-            Map<String, StoreRecord> shadowStores,
-            Map<TopicPartition, OffsetAndMetadata> ofOriginal,
-            Map<TopicPartition, OffsetAndMetadata> ofShadow) {
-        Table<String, Integer, OperatorTime> original = read(originalStores.keySet(), ofOriginal);
-        Table<String, Integer, OperatorTime> shadow = read(shadowStores.keySet(), ofShadow);
-        NavigableMap<Integer, List<Pair>> byDepth =
-                pair(new Side(originalStores, original), new Side(shadowStores, shadow)).stream()
-                        .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
+    TimeAlignment(ReportedTimes original, ReportedTimes shadow) {
+        NavigableMap<Integer, List<Pair>> byDepth = pair(original, shadow).stream()
+                .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
             // A window that emits every update must close with the suppression behind it, which would emit it again.
             boolean isFollowed = byDepth.tailMap(level.getKey(), false).values().stream()
@@ -70,23 +56,8 @@ final class TimeAlignment {
         }
     }
 
-    private Table<String, Integer, OperatorTime> read(
-            Set<String> stores, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        Table<String, Integer, OperatorTime> times = HashBasedTable.create();
-        offsets.forEach((input, offset) -> {
-            SavedTimes saved = CommittedTime.decode(offset.metadata()).saved();
-            Map<String, OperatorTime> ofTask = new HashMap<>();
-            stores.forEach(store -> OperatorTime.in(saved, store).ifPresent(time -> ofTask.put(store, time)));
-            times.column(input.partition()).putAll(ofTask);
-            if (ofTask.size() != saved.get(OperatorTime.COUNT)) {
-                unmatched.add("those behind " + input.topic() + ", whose times do not fit into the offset metadata");
-            }
-        });
-        return times;
-    }
-
     /** Generated names shift when a topology changes, so they decide only among operators of one kind. */
-    private static List<Pair> pair(Side original, Side shadow) {
+    private static List<Pair> pair(ReportedTimes original, ReportedTimes shadow) {
         BiMap<String, String> matches = HashBiMap.create();
         Set<String> common = Sets.intersection(original.times.rowKeySet(), shadow.times.rowKeySet());
         Sets.filter(common, name -> !GENERATED.matcher(name).find()).forEach(name -> matches.put(name, name));
@@ -125,24 +96,6 @@ final class TimeAlignment {
             // A suppression shows any other difference of its window itself.
 
             unmatched.add(pair.shadowStore);
-        }
-    }
-
-    private record Side(Map<String, StoreRecord> stores, Table<String, Integer, OperatorTime> times) {
-        SetMultimap<List<Object>, String> storesByKind(Set<String> except) {
-            SetMultimap<List<Object>, String> byKind = HashMultimap.create();
-            for (String name : Sets.difference(times.rowKeySet(), except)) {
-                OperatorTime any = times.row(name).values().iterator().next();
-                StoreRecord store = Objects.requireNonNull(stores.get(name));
-                byKind.put(
-                        List.of(
-                                any.depth(),
-                                any.rule(),
-                                store.shape(),
-                                store.partitioning().map(rows -> rows.kind().name())),
-                        name);
-            }
-            return byKind;
         }
     }
 

@@ -131,7 +131,7 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     private boolean reportsUnrepeatable() {
-        return (holds(Hold.EVENT_TIME) || source.latest().writesCopies()) && time.isUnrepeatable();
+        return (holds(Hold.EVENT_TIME) || source.latest().writesCopies()) && !time.isRepeatable();
     }
 
     @Override

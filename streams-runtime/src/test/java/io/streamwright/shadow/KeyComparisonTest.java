@@ -46,7 +46,7 @@ final class KeyComparisonTest {
             }
         }
 
-        assertThat(new TreeMap<>(new KeyComparison(Iterators.peekingIterator(prints.iterator())).findings()))
+        assertThat(new TreeMap<>(new KeyComparison(Iterators.peekingIterator(prints.iterator()), false).findings()))
                 .hasToString(expected);
     }
 }

@@ -1,7 +1,10 @@
 package io.streamwright.shadow;
 
 import io.streamwright.change.command.CommandTime;
+import io.streamwright.log.LogProvider;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Switches to a shadow on a manual clock. */
 public final class SimulatedSwitch {
@@ -13,5 +16,10 @@ public final class SimulatedSwitch {
 
     public static void cancel(ShadowSwitch command, CommandTime time) {
         command.cancel(time);
+    }
+
+    public static List<ComparedOutput> compare(
+            ShadowComparison command, LogProvider log, CommandTime time, Consumer<String> progress) {
+        return command.run(log, time, progress);
     }
 }

@@ -60,7 +60,9 @@ public final class DrainRun {
     private final Set<String> seenTopics = new HashSet<>();
 
     private RecordedTopics recorded;
-    private long id = Nonces.next();
+    /** Leaves room for the ids of further cuts. */
+    private long id = Long.rotateLeft(Nonces.next(), Short.SIZE);
+
     private Optional<Cut> cut = Optional.empty();
     private int rounds;
     private @Nullable GroupReading last;
@@ -85,7 +87,7 @@ public final class DrainRun {
 
     /** Asks for a cut, which all tasks must answer again when they have read some inputs up to their ends. */
     public void cutAt(Cut next, Map<TopicPartition, Long> endOffsets) {
-        id = Nonces.next();
+        id++; // see OperatorTime.PER_PAGE
         cut = Optional.of(next);
         ends.putAll(endOffsets);
         ask();

@@ -345,8 +345,9 @@ public final class DeploymentCheck {
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
                 Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
         var missed = new MissedInput(topology, layout, committed, before);
-        stores.values().stream()
-                .map(DeclaredStore::topic)
+        Stream.concat(
+                        stores.values().stream().map(DeclaredStore::topic),
+                        layout.internalTopics().stream().map(TopicSpec::name))
                 .filter(topic -> !existing.contains(topic))
                 .forEach(missingChangelogs::add);
         var fillCheck = new FillCheck(topology, layout, applicationId, topics, existing, before, committed);
@@ -408,6 +409,12 @@ public final class DeploymentCheck {
                 topic -> fillCheck.mayAbandon(topic, fill),
                 report);
         after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
+        String original = config.getString(StreamsConfig.SHADOW_OF_CONFIG);
+        if (original != null && !image.isLive()) {
+            new GapCheck(fillCheck, after, missingChangelogs, fill, report)
+                    .against(original)
+                    .addTo(after, original);
+        }
         Deployment described = recorded.withStores(after);
         Deployment next = planned.map(described::withFill).orElse(described);
         boolean listsTopics = ownTopics.isNeeded()

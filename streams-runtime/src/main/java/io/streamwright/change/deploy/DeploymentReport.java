@@ -7,7 +7,9 @@ import io.streamwright.control.Fill;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,7 @@ public final class DeploymentReport {
     private final List<String> warnings = new ArrayList<>();
 
     private final List<String> empty = new ArrayList<>();
+    private final Set<String> impaired = new HashSet<>();
     private Fill fill = Fill.NONE;
 
     DeploymentReport(String applicationId, Strictness strictness, AcceptedChanges accepted) {
@@ -72,6 +75,9 @@ public final class DeploymentReport {
     /** Refuses the start, or warns if the change is accepted. */
     void incompatible(Kind kind, String resource, String name, String reason) {
         String text = resource + " " + name + ": " + reason + ". [" + kind.entryFor(name) + "]";
+        if (kind != Kind.KEYS && kind != Kind.VALUES) {
+            impaired.add(name);
+        }
         if (accepts(kind, name)) {
             warning("accepted: " + text);
         } else {
@@ -135,6 +141,17 @@ public final class DeploymentReport {
 
     void warning(String text) {
         warnings.add(text);
+    }
+
+    /** Warns that a store may have wrong rows. */
+    void doubtful(String store, String reason) {
+        impaired.add(store);
+        warning("store " + store + " " + reason);
+    }
+
+    /** Returns the stores and topics whose records may be wrong or lost if the start goes ahead. */
+    Set<String> impaired() {
+        return impaired;
     }
 
     boolean isCompatible() {

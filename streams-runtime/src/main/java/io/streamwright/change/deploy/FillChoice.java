@@ -119,7 +119,7 @@ final class FillChoice {
         if (!isQuiet && !staying.isEmpty()) {
             staying.forEach(other -> refuseRebuild(other, "it would get the rows of store " + name + " a second time"));
             if (!table.isLocal() || isWhole) {
-                report.warning("store " + name + " is not filled, because a store behind it is kept as it is");
+                report.doubtful(name, "is not filled, because a store behind it is kept as it is");
                 return;
             }
             isQuiet = true;
@@ -222,8 +222,8 @@ final class FillChoice {
         }
         if (!table.isBuffer()
                 && (other.isPresent() || tables.before(table).stream().anyMatch(this::startsEmpty))) {
-            report.warning("store " + name
-                    + " keeps its rows, although the tables before it have changed. Rename it to rebuild it");
+            report.doubtful(
+                    name, "keeps its rows, although the tables before it have changed. Rename it to rebuild it");
         }
         return false;
     }

@@ -111,9 +111,10 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                             AcceptedChanges.Kind.STATE,
                             store,
                             "its generated name has passed to another operator: " + move + ". Give " + remedy),
-                    () -> report.warning("store " + store
-                            + " has the rows of another operator if an unnamed one was inserted or removed before it."
-                            + " Their outputs do not tell. In that case, give " + remedy));
+                    () -> report.doubtful(
+                            store,
+                            "has the rows of another operator if an unnamed one was inserted or removed before it."
+                                    + " Their outputs do not tell. In that case, give " + remedy));
         }
     }
 

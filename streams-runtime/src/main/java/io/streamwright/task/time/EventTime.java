@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
@@ -17,7 +18,6 @@ import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.OperatorWork;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -87,6 +88,7 @@ public final class EventTime implements TableGate.Upstream {
     private OptionalLong passAfterMs = OptionalLong.empty();
 
     private boolean holdsWallClock;
+    private long markId;
     private boolean transactionOpen;
     private long markedNewestMs;
     private long markedPartitionTimeMs;
@@ -197,6 +199,7 @@ public final class EventTime implements TableGate.Upstream {
     /** Stops the times that the orders hold, and lets the others go on. It takes effect in the next commit. */
     public void obey(Orders orders) {
         holdsWallClock = orders.holds(Hold.WALL_CLOCK);
+        markId = orders.markId().orElse(0);
         int partition = queues.iterator().next().partition().partition();
         Map<String, Long> floors =
                 orders.holds(Hold.EVENT_TIME) ? orders.timeFloors().row(partition) : null;
@@ -211,10 +214,12 @@ public final class EventTime implements TableGate.Upstream {
         clocks.stopUntilKnown();
     }
 
-    /** Returns whether results depend on more than the input and the {@link OperatorTime}s. */
-    public boolean isUnrepeatable() {
-        boolean stepsVary = hasWatermark || advancesWhenIdle || inputs.size() > 1;
-        return clocks.nodes().stream().anyMatch(node -> node.isUnrepeatable(stepsVary));
+    /** Returns whether the input and the {@link OperatorTime}s are known to decide which records have their results. */
+    public boolean isRepeatable() {
+        boolean hasFixedSteps = !hasWatermark && !advancesWhenIdle && inputs.size() == 1;
+        Set<String> inFixedOrder = timed.inFixedOrder().get();
+        return clocks.nodes().stream()
+                .allMatch(node -> node.isRepeatable(inFixedOrder.contains(node.name), hasFixedSteps));
     }
 
     public boolean needsReadings() {
@@ -450,7 +455,7 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     private void saveOperatorTimes(SavedTimes saved, boolean compact) {
-        Map<String, OperatorTime> times = new HashMap<>();
+        Map<String, OperatorTime> times = new TreeMap<>();
         for (NodeTime node : clocks.nodes()) {
             node.report(
                     taskTime.streamTime(),
@@ -460,9 +465,13 @@ public final class EventTime implements TableGate.Upstream {
                             store, time, BinaryOperator.maxBy(Comparator.comparingInt(OperatorTime::depth))));
         }
         saved.put(OperatorTime.COUNT, times.size());
-        if (!compact) {
-            times.forEach((store, time) -> time.saveIn(saved, store));
+        if (times.isEmpty() || (passes && clocks.mayHaveGoneBack())) {
+            return;
         }
+        List<List<Map.Entry<String, OperatorTime>>> pages =
+                Lists.partition(List.copyOf(times.entrySet()), compact ? OperatorTime.PER_PAGE : times.size());
+        pages.get(Math.floorMod(markId, pages.size()))
+                .forEach(time -> time.getValue().saveIn(saved, time.getKey()));
     }
 
     public TimeTable table() {

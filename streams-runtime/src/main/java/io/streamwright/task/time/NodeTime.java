@@ -390,12 +390,22 @@ public final class NodeTime {
     }
 
     /**
-     * Returns whether another run on the same input can emit other results up to the same time.
+     * Returns whether every run on the same input is known to have emitted the results of the same records, up to the same time.
      *
-     * @param stepsVary whether the task's stream time advances in other steps in each run
+     * @param hasFixedOrder see {@link InputOrder}
+     * @param hasFixedSteps whether the task's stream time advances in the same steps in each run
      */
-    boolean isUnrepeatable(boolean stepsVary) {
-        return usesWallClock || (punctuates && !builtIn && stepsVary) || (clock != null && clock.mayBeOverdue());
+    boolean isRepeatable(boolean hasFixedOrder, boolean hasFixedSteps) {
+        if (usesWallClock) {
+            return false;
+        }
+        if (builtIn) {
+            return clock == null || !clock.mayBeOverdue();
+        }
+        if (punctuates || timers != null) {
+            return hasFixedOrder && hasFixedSteps;
+        }
+        return !hasStores || (hasFixedOrder && inputs.size() <= 1);
     }
 
     void save(SavedTimes saved, boolean compact) {

@@ -50,6 +50,7 @@ public final class OperatorClocks {
     private boolean paused;
     private boolean isHeld;
     private boolean mayBeCut;
+    private boolean mayHaveGoneBack;
     private long mark;
 
     /** The floors by store during a cut; null at other times. */
@@ -147,6 +148,11 @@ public final class OperatorClocks {
         return cut != null || mayBeCut;
     }
 
+    /** Returns whether the nodes have resumed without their saved times, and have not caught up with their inputs since. */
+    boolean mayHaveGoneBack() {
+        return mayHaveGoneBack;
+    }
+
     /** Returns the time that a cut demands of a store's operator. */
     long floorMs(String store) {
         return cut == null ? Watermark.UNKNOWN : cut.getOrDefault(store, Watermark.UNKNOWN);
@@ -188,6 +194,7 @@ public final class OperatorClocks {
         }
         if (!paused && !isCut()) {
             nodes.values().forEach(NodeTime::advanceStores);
+            mayHaveGoneBack = false;
         }
     }
 
@@ -258,6 +265,7 @@ public final class OperatorClocks {
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */
     void rewind(SavedTimes saved) {
         committed = saved;
+        mayHaveGoneBack = saved.get(TIMES_OMITTED) != SavedTimes.NONE;
         paused = saved.get(PAUSED) != SavedTimes.NONE;
         clocks.clear();
         nodes.values().forEach(node -> node.rewind(saved));

@@ -12,11 +12,14 @@ import java.util.Optional;
  * @param rule a hash of how its results become due, or {@link #NO_RESULTS} if time only makes its input late
  */
 public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
-    /** The name of the number of a task's operators. Compact metadata has only that. */
+    /** The name of the number of a task's operators. */
     public static final String COUNT = "cut/operators";
 
-    /** The name of an entry that marks a task whose results also depend on when it runs. A shadow's tasks always save it. */
+    /** The name of an entry that marks a task whose results may also depend on when it runs. A shadow's tasks always save it. */
     public static final String UNREPEATABLE = "cut/unrepeatable";
+
+    /** Compact metadata has one page of this many operators. The id of the drain selects it, so successive ids show them all. */
+    static final int PER_PAGE = 5;
 
     static final int NO_RESULTS = 0;
 

@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
@@ -37,6 +39,7 @@ import java.util.stream.Collectors;
  * @param sharedKeys the names of the numbers that its tasks commit for each other
  * @param table the names of the times that a task saves for each of its nodes and outputs
  * @param depths by node, how many nodes that may depend on time lie before it in the whole topology
+ * @param inFixedOrder see {@link InputOrder}
  */
 record TimedNodes(
         SetMultimap<String, String> sources,
@@ -46,7 +49,8 @@ record TimedNodes(
         boolean usesTime,
         List<String> sharedKeys,
         TimeTable table,
-        ToIntFunction<String> depths) {
+        ToIntFunction<String> depths,
+        Supplier<Set<String>> inFixedOrder) {
 
     static TimedNodes of(SubTopology subTopology, Blueprint topology, String applicationId) {
         SetMultimap<String, String> ofNode = HashMultimap.create();
@@ -95,7 +99,8 @@ record TimedNodes(
                 usesTime,
                 shared,
                 new TimeTable(columns),
-                node -> depths.computeIfAbsent(node, any -> depthOf(node, topology)));
+                node -> depths.computeIfAbsent(node, any -> depthOf(node, topology)),
+                Suppliers.memoize(() -> InputOrder.fixedIn(subTopology, topology)));
     }
 
     private static int depthOf(String node, Blueprint topology) {

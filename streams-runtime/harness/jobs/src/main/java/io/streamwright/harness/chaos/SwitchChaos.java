@@ -133,7 +133,8 @@ final class SwitchChaos implements AutoCloseable {
             victimsByStep.put(STEPS.get(Math.floorMod(turn, STEPS.size())), turn % 2 == 0 ? shadow : original);
         }
         ShadowSwitch.of(shadowSettings)
-                .accepting(Set.of("own-output")) // only the ledger writes its credits
+                // Only the ledger writes its credits, and its processors hold no record back.
+                .accepting(Set.of("own-output", "wall-clock"))
                 .withProgress(line -> {
                     report("  " + line);
                     STEPS.stream()

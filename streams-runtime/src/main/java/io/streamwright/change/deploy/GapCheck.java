@@ -1,0 +1,72 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Sets;
+import io.streamwright.control.Fill;
+import io.streamwright.control.StateGaps;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.RowKind;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TableOperator;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the {@link StateGaps} of a shadow, for its switch to ask about. Used for one check.
+ *
+ * <p><b>Rule: a store is whole if it is built from tables or from its source topic, if none of its input has been read yet, or if it continues
+ * its own changelog and was whole before.</b>
+ *
+ * @param now the records of the starting topology
+ */
+record GapCheck(
+        FillCheck facts,
+        Map<String, StoreRecord> now,
+        Set<String> missingChangelogs,
+        Fill fill,
+        DeploymentReport report) {
+    StateGaps against(String original) {
+        StateGaps former = StateGaps.in(facts.before(), original);
+        Set<String> stores = facts.topology().stores().keySet();
+        Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), report.impaired())));
+        var flow = new Flow(facts.topology());
+        Set<String> reached = facts.consumed().keySet().stream()
+                .flatMap(source -> flow.from(source).stream())
+                .collect(Collectors.toSet());
+        facts.topology().stores().forEach((name, store) -> {
+            Optional<TableOperator> table = facts.topology().tables().ofStore(name);
+            boolean isWhole = (table.filter(TableOperator::isDerived).isPresent()
+                            && store.hasOwnChangelog()
+                            && !report.accepts(AcceptedChanges.Kind.OUTDATED, name))
+                    || store.sourceAsChangelog().isPresent()
+                    || store.role().kind() == RowKind.CALLS // a cut leaves it empty
+                    || Collections.disjoint(
+                            reached, table.map(own -> Set.of(own.node())).orElse(store.processors()))
+                    || continuesChangelog(store);
+            if (!isWhole) {
+                gaps.add(name);
+            }
+        });
+        gaps.removeAll(fill.targets());
+        return new StateGaps(gaps, Sets.union(former.abandoned(), Sets.difference(report.impaired(), stores)));
+    }
+
+    private boolean continuesChangelog(StoreNode store) {
+        StoreRecord old = facts.before().get(store.name());
+        StoreRecord next = now.get(store.name());
+        boolean hadChangelog = store.changelog()
+                .map(topic -> topic.resolve(facts.applicationId()))
+                .filter(topic -> facts.existing().contains(topic) && !missingChangelogs.contains(topic))
+                .isPresent();
+        if (old == null || next == null) { // Kafka Streams records no stores, and custom stores have no description
+            return hadChangelog && (next == null || facts.before().isEmpty());
+        }
+        // Another instance may have created and recorded it since this one began.
+        return !old.isOrphaned()
+                && (hadChangelog || (!old.topicId().isEmpty() && old.topicId().equals(next.topicId())));
+    }
+}

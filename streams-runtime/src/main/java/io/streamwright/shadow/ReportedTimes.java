@@ -1,0 +1,68 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.time.OperatorTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** The times of an application's operators in a cut, from one or more answers of its tasks. Confined to one thread. */
+final class ReportedTimes {
+    /** By store and partition. */
+    final Table<String, Integer, OperatorTime> times = HashBasedTable.create();
+    /** The inputs whose tasks have further operators. */
+    final Set<String> incomplete = new TreeSet<>();
+
+    private final Map<String, StoreRecord> stores;
+    private final SetMultimap<TopicPartition, String> reported = HashMultimap.create();
+
+    ReportedTimes(Map<String, StoreRecord> stores) {
+        this.stores = stores;
+    }
+
+    /** Adds an answer, and returns whether another one can add more. */
+    boolean add(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        int before = reported.size();
+        incomplete.clear();
+        offsets.forEach((input, offset) -> {
+            SavedTimes saved = CommittedTime.decode(offset.metadata()).saved();
+            for (String store : stores.keySet()) {
+                OperatorTime.in(saved, store).ifPresent(time -> {
+                    times.put(store, input.partition(), time);
+                    reported.put(input, store);
+                });
+            }
+            if (reported.get(input).size() != saved.get(OperatorTime.COUNT)) {
+                incomplete.add(input.topic());
+            }
+        });
+        return !incomplete.isEmpty() && reported.size() > before;
+    }
+
+    SetMultimap<List<Object>, String> storesByKind(Set<String> except) {
+        SetMultimap<List<Object>, String> byKind = HashMultimap.create();
+        for (String name : Sets.difference(times.rowKeySet(), except)) {
+            OperatorTime any = times.row(name).values().iterator().next();
+            StoreRecord store = Objects.requireNonNull(stores.get(name));
+            byKind.put(
+                    List.of(
+                            any.depth(),
+                            any.rule(),
+                            store.shape(),
+                            store.partitioning().map(rows -> rows.kind().name())),
+                    name);
+        }
+        return byKind;
+    }
+}

@@ -1,0 +1,206 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
+import com.google.common.collect.Sets;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.change.command.History;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.replay.ReplayState;
+import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.loop.Causes;
+import io.streamwright.replay.DeadLetter;
+import io.streamwright.topology.ShadowTopics;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * Compares what the two sides of a switch have skipped and replayed. Confined to one thread.
+ *
+ * <p><b>Rule: both must lack the same records, and the shadow must have a dead letter of its own for each.</b> A replay after the switch then
+ * applies it once. Records are known by their content, since the offsets of internal topics differ between the sides.
+ */
+final class SkipCheck {
+    /** The outputs are silent while the dead letters are read. */
+    private static final long MAX_DEAD_LETTERS = 100_000;
+
+    private final Party original;
+    private final Party shadow;
+    private final ShadowRecord.Beginning beginning;
+    private final Preflight check;
+    private final Optional<String> topic;
+
+    SkipCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, Preflight check) {
+        this.original = original;
+        this.shadow = shadow;
+        this.beginning = beginning;
+        this.check = check;
+        this.topic = original.deadLetterTopic.or(() -> shadow.deadLetterTopic);
+    }
+
+    /**
+     * Asks about the differences, while neither side runs.
+     *
+     * @param uncorrected the outputs that will not get the results that only the shadow has
+     */
+    void run(Set<String> uncorrected) {
+        // The original has a copy too if it was a shadow once.
+        Set<String> theirTopics = Sets.intersection(
+                topic.map(name -> Set.of(name, new ShadowTopics(original.id()).copyOf(name)))
+                        .orElse(Set.of()),
+                original.topics().names());
+        Set<String> ownTopics = shadow.deadLetterTopic
+                .map(new ShadowTopics(shadow.id())::copyOf)
+                .map(Set::of)
+                .orElse(Set.of());
+        try {
+            if (theirTopics.stream().mapToLong(original::sizeOf).sum()
+                            + ownTopics.stream().mapToLong(shadow::sizeOf).sum()
+                    > MAX_DEAD_LETTERS) {
+                ask("there are too many dead letters in " + Sets.union(theirTopics, ownTopics)
+                        + " to compare them. Check with dead-letters list that both sides have the same");
+            } else {
+                compare(
+                        new Skips(original, theirTopics),
+                        new Skips(shadow, ownTopics),
+                        uncorrected.stream().allMatch(output -> topic.equals(Optional.of(output))));
+            }
+        } catch (AuthorizationException denied) {
+            ask("the dead letters of the two sides cannot be compared (" + Causes.message(denied) + "). Grant the ACL");
+        }
+    }
+
+    private void compare(Skips theirs, Skips own, boolean correctsAll) {
+        if (theirs.replays.containsValue(ReplayState.QUEUED) || own.replays.containsValue(ReplayState.QUEUED)) {
+            ask("replayed dead letters are still queued. Try again when the tasks have taken them");
+        }
+        Predicate<HashCode> wasRead = readByShadow().or(own.all::contains);
+        // A savepoint has the ids of the replays before it. Each later one must be of a record that the shadow has read
+        // itself.
+        long later = Sets.difference(theirs.taken(), own.taken()).size();
+        long lacking = later
+                - theirs.replayed.stream().map(Failure::content).filter(wasRead).count();
+        if (lacking > 0 && (beginning.skipsInput() || topic.isEmpty())) {
+            check.ask(
+                    StateCheck.PARTIAL_STATE,
+                    Set.of(),
+                    "the shadow may lack " + lacking + " records that " + original.id() + " has replayed from "
+                            + topic.orElse("a dead letter topic that the settings do not name")
+                            + " since the shadow's beginning. Start it from a new savepoint. If its results do not depend on them");
+        }
+        Multiset<HashCode> stranded = Multisets.filter(
+                Multisets.difference(theirs.missing(), own.missing()),
+                record -> !(correctsAll && wasRead.test(record)));
+        if (!stranded.isEmpty()) {
+            ask(
+                    stranded.size() + " dead letters in " + topic.orElseThrow() + " wait only for " + original.id()
+                            + ", and cannot be replayed once it is retired. Replay them first; if they precede the shadow's savepoint, then restore a new one");
+        }
+        int skipped = Multisets.difference(own.missing(), theirs.missing()).size();
+        if (skipped > 0) {
+            ask("the shadow has skipped " + skipped + " records that " + original.id()
+                    + " has processed. Replay its dead letters first, with its own settings");
+        }
+    }
+
+    /** Returns the test of whether the original has skipped a record after the shadow's beginning. */
+    private Predicate<HashCode> readByShadow() {
+        if (!beginning.skipsInput()) {
+            return any -> true;
+        }
+        Set<HashCode> records = new HashSet<>();
+        original.topics()
+                .stableOffsets(
+                        original.application.partitionsOf(topic.map(Set::of).orElse(Set.of())))
+                .forEach((partition, end) -> CommittedScan.scan(
+                        original.application.log(),
+                        partition,
+                        Math.min(end, beginning.expectedFrom(partition)),
+                        end,
+                        record -> {
+                            if (new DeadLetterHeaders(record.headers())
+                                    .text(DeadLetterHeaders.REPLAY)
+                                    .isEmpty()) {
+                                records.add(contentOf(record));
+                            }
+                            return true;
+                        }));
+        return records::contains;
+    }
+
+    private static HashCode contentOf(LogRecord record) {
+        Hasher hash = Hashing.murmur3_128().newHasher().putLong(record.timestamp());
+        FieldBytes.hash(hash, record.key());
+        FieldBytes.hash(hash, record.value());
+        return hash.hash();
+    }
+
+    private void ask(String finding) {
+        check.ask("dead-letters", Set.of(), finding + ". If the results of those records may be missing or repeated");
+    }
+
+    /** One failure of a record, which has a dead letter for each branch. */
+    private record Failure(String position, String occasion, HashCode content) {}
+
+    /** The dead letters and replays of one side. */
+    private static final class Skips {
+        final Set<HashCode> all = new HashSet<>();
+        final Set<Failure> replayed = new HashSet<>();
+        final Map<HashCode, ReplayState> replays = new HashMap<>();
+        private final Set<Failure> waiting = new HashSet<>();
+
+        Skips(Party side, Set<String> topics) {
+            for (String topic : Sets.filter(topics, name -> side.sizeOf(name) > 0)) {
+                var unused = side.settledEnds(Set.of(topic));
+                side.deadLettersIn(topic).forEach(this::add);
+            }
+            var queue = new ReplayTopic(side.id());
+            if (History.of(side.application.log(), side.id()).hasReplays()
+                    || side.topics().names().contains(queue.name())) {
+                side.settledEnds(Set.of(queue.name()))
+                        .values()
+                        .forEach(end -> replays.putAll(queue.states(side.application.log(), end)));
+            }
+        }
+
+        private void add(DeadLetter letter) {
+            var headers = new DeadLetterHeaders(letter.record().headers());
+            Optional<Set<Failure>> kind = switch (letter.status()) {
+                case WAITING, UNORDERED, UNAVAILABLE -> Optional.of(waiting);
+                case REPLAYED -> Optional.of(replayed);
+                case SUPERSEDED, NOT_SKIPPED, NO_SOURCE, DERIVED, OTHER_APPLICATION, VOID -> Optional.empty();
+            };
+            kind.ifPresent(failures -> {
+                HashCode content = contentOf(letter.record());
+                failures.add(new Failure(
+                        headers.position(),
+                        headers.text(DeadLetterHeaders.REPLAY) + headers.text(DeadLetterHeaders.HELD),
+                        content));
+                all.add(content);
+            });
+        }
+
+        Multiset<HashCode> missing() {
+            return HashMultiset.create(Iterables.transform(waiting, Failure::content));
+        }
+
+        Set<HashCode> taken() {
+            return Maps.filterValues(replays, ReplayState.APPLIED::equals).keySet();
+        }
+    }
+}

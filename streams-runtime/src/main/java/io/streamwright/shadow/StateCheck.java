@@ -1,0 +1,84 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.input.InputLoss;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.RetainedInput;
+import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.EditMarks;
+import io.streamwright.control.StateGaps;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Asks before a switch unless the shadow's state is known to be whole: each store has had all records of its inputs, and all edits of the
+ * original.
+ *
+ * @param theirs the original's deployment record
+ * @param own the shadow's
+ */
+record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployment own) {
+    static final String PARTIAL_STATE = "partial-state";
+
+    void ask(Preflight check) {
+        ask(
+                check,
+                partialInputs(),
+                "the shadow's state may lack records of ",
+                ": it began behind them without a savepoint, or retention or compaction had removed them. Start it from a new savepoint");
+        ask(
+                check,
+                Sets.union(StateGaps.in(own.stores(), record.original()).all(), unrecordedGaps()),
+                "the shadow may lack earlier records in ",
+                ": these began empty after their input did, or a deployment has warned about them. Give them the names that they have in the original and restore a new savepoint, or reset the shadow to the beginning of its inputs");
+        ask(
+                check,
+                EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),
+                "the shadow lacks the original's edits and erasures in ",
+                ". Start it from a new savepoint");
+    }
+
+    private static void ask(Preflight check, Set<String> names, String before, String after) {
+        if (!names.isEmpty()) {
+            check.ask(PARTIAL_STATE, Set.of(), before + names + after + ". If its results do not depend on them");
+        }
+    }
+
+    private Set<String> partialInputs() {
+        ShadowRecord.Beginning beginning = record.beginning();
+        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        if (beginning.skipsInput()) {
+            return beginning.hasState()
+                    ? beginning.partialInputs().orElse(Set.of())
+                    : readers.uses().rowKeySet();
+        }
+        return beginning
+                .partialInputs()
+                .orElseGet(() -> RetainedInput.losses(
+                                shadow.application.log(),
+                                Maps.toMap(shadow.application.partitionsOf(record.inputs()), any -> 0L),
+                                readers,
+                                RetainedInput.State.EMPTY)
+                        .stream()
+                        .filter(InputLoss::isLikely)
+                        .map(InputLoss::topic)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** If an earlier release has started the shadow, only the original's stores can have been in its savepoint. */
+    private Set<String> unrecordedGaps() {
+        if (!record.beginning().hasState() || record.beginning().partialInputs().isPresent()) {
+            return Set.of();
+        }
+        return Sets.difference(
+                Maps.filterValues(
+                                own.stores(),
+                                store -> store.isStore() && !store.isOrphaned() && store.hasOwnChangelog())
+                        .keySet(),
+                theirs.stores().keySet());
+    }
+}

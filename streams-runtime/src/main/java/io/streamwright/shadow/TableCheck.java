@@ -1,0 +1,158 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.Sets;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.EditMarks;
+import io.streamwright.control.TableOutput;
+import io.streamwright.topology.ShadowTopics;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Checks before a switch that the consumers of a table's output will end with the shadow's rows.
+ *
+ * <p><b>Rule: an output needs no question if it is corrected from a whole copy, if it agrees with a whole copy, or if the original has kept it
+ * up to date through the same table operators.</b> In the last case only user code can make rows differ, which may be as harmless as a sum of
+ * doubles in another order. That gets a warning.
+ *
+ * @param theirs the original's deployment record
+ * @param own the shadow's
+ */
+record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployment own, Preflight check) {
+    static final String UNCORRECTED = "uncorrected";
+
+    /** The outputs are silent during a comparison. This many records take about a second. */
+    private static final long MAX_COMPARED_RECORDS = 200_000;
+    /** Opening a reader takes as long as reading this many. */
+    private static final long RECORDS_PER_READER = 2_000;
+
+    /** Asks unless a correction will give an output exactly the shadow's rows. */
+    void beforeCorrecting(String output) {
+        ShadowRecord.Beginning beginning = record.beginning();
+        boolean knowsFirstRows = !beginning.skipsInput()
+                || beginning.exactOutputs().contains(output)
+                || shadow.application.partitionsOf(Set.of(output)).stream()
+                        .allMatch(partition -> beginning.expectedFrom(partition) == 0);
+        (knowsFirstRows
+                        ? gapInCopy(output)
+                        : Optional.of(
+                                "the shadow began neither at the first input records nor with a savepoint of the running original, taken while no corrections were pending"))
+                .ifPresent(
+                        cause -> check.ask(
+                                "partial-correction",
+                                Set.of(),
+                                "output " + output + " cannot be corrected in full: " + cause
+                                        + ". If it is enough to correct the keys that were written since the shadow's first start"));
+    }
+
+    /** Checks the outputs that are not corrected, while neither side writes. Returns the lines to report. */
+    List<String> compare(Set<String> outputs) {
+        List<String> lines = new ArrayList<>();
+        long left = MAX_COMPARED_RECORDS;
+        // A new output has a warning of its own.
+        for (String output :
+                Sets.filter(outputs, name -> described(own, name).isPresent() && !shadow.isUnwritten(name))) {
+            Optional<String> gap = gapInCopy(output);
+            Optional<String> doubt = doubtAbout(output);
+            long records = recordsToCompare(output);
+            if (gap.isPresent()) {
+                ask(
+                        output,
+                        gap.get()
+                                + ". Reset the shadow to the beginning of its inputs, or write the table to a new topic");
+            } else if (records <= left && isReadable(output)) {
+                left -= records;
+                TableCorrection.Differences rows = new TableCorrection(shadow, record.beginning(), output).count();
+                if (rows.exist()) {
+                    doubt.ifPresentOrElse(
+                            cause -> ask(output, cause + ", and there are " + rows + ". Name it with --correct"),
+                            () -> lines.add("WARNING: "
+                                    + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows)));
+                }
+            } else {
+                doubt.ifPresentOrElse(
+                        cause -> ask(output, cause + ". Name it with --correct"),
+                        () -> lines.add(
+                                "output " + output
+                                        + " is not compared. If the new code computes other rows, each key keeps its old one until it changes"));
+            }
+        }
+        return lines;
+    }
+
+    /** Returns why the shadow may have changed rows without writing them to its copy. */
+    private Optional<String> gapInCopy(String output) {
+        return described(own, output).flatMap(table -> {
+            if (table.isOutdated()) {
+                return Optional.of("a deployment of the shadow has left rows out of its copy");
+            }
+            Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
+            if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
+                return Optional.of("the shadow's savepoint was edited");
+            }
+            return record.beginning().skipsInput() && hasOtherOperators(output)
+                    ? Optional.of(
+                            "the shadow has other table operators, which the rows from before its beginning may not have passed")
+                    : Optional.empty();
+        });
+    }
+
+    private Optional<String> doubtAbout(String output) {
+        if (theirs.corrections().outputs().contains(output)) {
+            return Optional.of("the original has not finished correcting it after a restore or rebuild");
+        }
+        return hasOtherOperators(output)
+                ? Optional.of("the two versions compute it with different table operators")
+                : Optional.empty();
+    }
+
+    private boolean hasOtherOperators(String output) {
+        return theirs.outputs().isPresent()
+                && !shadow.isUnwritten(output)
+                && !described(theirs, output)
+                        .map(TableOutput::operators)
+                        .equals(described(own, output).map(TableOutput::operators));
+    }
+
+    /** An output that the topology reads is recorded under the name of its copy. */
+    private Optional<TableOutput> described(Deployment side, String output) {
+        Map<String, TableOutput> all = side.outputs().orElse(Map.of());
+        return Stream.of(
+                        output,
+                        new ShadowTopics(shadow.id()).copyOf(output),
+                        new ShadowTopics(record.original()).copyOf(output))
+                .flatMap(name -> Stream.ofNullable(all.get(name)))
+                .filter(TableOutput::isWritten)
+                .findFirst();
+    }
+
+    private long recordsToCompare(String output) {
+        return Stream.of(output, new ShadowTopics(shadow.id()).copyOf(output))
+                .mapToLong(topic -> shadow.sizeOf(topic)
+                        + RECORDS_PER_READER
+                                * shadow.application.partitionsOf(Set.of(topic)).size())
+                .sum();
+    }
+
+    private boolean isReadable(String output) {
+        var access = new Preflight(shadow.application, Set.of(), SwitchException::new);
+        access.need(output, AclOperation.READ);
+        return access.missingAcls().isEmpty();
+    }
+
+    private void ask(String output, String cause) {
+        check.ask(
+                UNCORRECTED,
+                Set.of(),
+                "output " + output + " may keep outdated rows: " + cause
+                        + ". If each key may keep its row until it changes");
+    }
+}

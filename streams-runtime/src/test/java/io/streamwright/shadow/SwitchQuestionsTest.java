@@ -1,0 +1,429 @@
+package io.streamwright.shadow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Lists;
+import com.google.common.collect.ObjectArrays;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.change.command.CommandTime;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.Timer;
+import io.streamwright.processor.api.Timers;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SavepointEdit;
+import io.streamwright.shadow.ComparedOutput.Finding;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.state.TimerStore;
+import io.streamwright.testing.TestRecord;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks when a switch from {@code app} to {@code next} asks, and what a comparison of the two finds. */
+@Tag("slow")
+final class SwitchQuestionsTest {
+    private static final long BAD = 100;
+    private static final TimerStore<String, Long> TIMERS = new TimerStore<>("timers", Serdes.String(), Serdes.Long());
+
+    private final List<String> lines = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    private SimulatedApp original;
+    private SimulatedApp shadow;
+    private boolean isFixed;
+    private long timestamp;
+
+    @AfterEach
+    void close() {
+        shadow.close();
+        original.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"source, false", "repartition, true", "merge, true", "cache, true"})
+    void processorWithTimers_asksUnlessItsOrderIsFixed(String before, boolean asks) {
+        Consumer<StreamsBuilder> code = builder -> {
+            KStream<String, Long> in = builder.addStateStore(TIMERS.builder()).stream("in");
+            KStream<String, Long> records = switch (before) {
+                case "repartition" -> in.repartition();
+                case "merge" -> in.merge(builder.stream("other"));
+                case "cache" -> in.groupByKey().count().toStream();
+                default -> in;
+            };
+            records.process(Batches::new, TIMERS.name()).to("out");
+        };
+        startOriginal(code, 1);
+        startShadow(code);
+
+        if (asks) {
+            assertAsks("wall-clock");
+        } else {
+            run(tool());
+        }
+    }
+
+    @Test
+    void unnamedSumIsRenumberedAfterTheSavepoint_asksAlsoAfterARestart() {
+        startOriginal(sums(in -> in), 111);
+        restore(save());
+        startShadow(sums(in -> in.filter((key, value) -> true)));
+        shadow.stop(false);
+        startShadow(sums(in -> in.filter((key, value) -> true)));
+
+        assertAsks("partial-state", "KSTREAM-REDUCE-STATE-STORE");
+    }
+
+    @Test
+    void sumIsRenumberedInARunningShadow_asks() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in));
+        shadow.stop(false);
+        startShadow(sums(in -> in.filter((key, value) -> true)));
+
+        assertAsks("partial-state");
+    }
+
+    @Test
+    void renumberedSumFromTheBeginning_needsNoQuestion() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in.filter((key, value) -> true)));
+
+        run(tool());
+        write(1000);
+
+        assertThat(values("out")).containsExactly(111L, 1111L);
+        assertThat(lines).noneMatch(line -> line.contains("WARNING"));
+    }
+
+    @Test
+    void deadLetterPrecedesTheSavepoint_asksBeforeAndAfterItsReplay() {
+        startOriginal(sums(this::failing), 11, BAD);
+        restore(save());
+        startShadow(sums(this::failing));
+        assertAsks("dead-letters");
+
+        replay(original);
+        replay(shadow);
+
+        assertAsks("partial-state", "has replayed");
+    }
+
+    @Test
+    void deadLetterFollowsTheSavepoint_asksUntilBothHaveReplayedIt() {
+        startOriginal(sums(this::failing), 11);
+        restore(save());
+        startShadow(sums(this::failing));
+        write(BAD);
+        replay(original);
+        assertAsks("dead-letters", "the shadow has skipped 1");
+
+        replay(shadow);
+        run(tool());
+        write(1000);
+
+        assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void onlyTheNewCodeTakesARecord_asksUnlessItsResultIsCorrected() {
+        startOriginal(sums(this::failing), 11, BAD);
+        startShadow(sums(in -> in));
+        assertAsks("dead-letters");
+
+        run(tool().correcting(Set.of("out")));
+
+        assertThat(values("out")).endsWith(111L);
+    }
+
+    @Test
+    void originalHasErasedAKey_asks() {
+        startOriginal(sums(in -> in), 111);
+        original.stop(false);
+        try (SavepointEdit edit =
+                original.savepoints().create(directory.resolve("saved")).edit(directory.resolve("edited"))) {
+            edit.erase("a", new StringSerializer());
+            original.savepoints()
+                    .restore(edit.commit(), RestoreOptions.defaults().overwriting());
+        }
+        original.deploy(build(sums(in -> in)));
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "erasures");
+    }
+
+    @Test
+    void newFilterDropsARow_asksAndTheCorrectionAnnouncesTheDeletion() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(builder -> sumsOf(builder.stream("in"))
+                .filter((key, sum) -> sum < 100)
+                .toStream()
+                .to("out"));
+        assertAsks("uncorrected", "1 keys to delete");
+
+        assertThat(tool().correcting(Set.of("out")).plan()).anyMatch(line -> line.contains("1 keys to delete"));
+        run(tool().correcting(Set.of("out")));
+
+        assertThat(lines).contains("deleting 1 keys of out, which the shadow lacks");
+        assertThat(values("out")).containsExactly(111L, null);
+    }
+
+    @Test
+    void onlyUserCodeGivesOtherRows_warns() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in.mapValues(value -> 2 * value)));
+
+        run(tool());
+
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void newOutputAfterASavepoint_correctionAsksOnlyIfItsCopyLacksRows(boolean isFilled) {
+        startOriginal(sums(in -> in), 111);
+        restore(save());
+        startShadow(builder -> {
+            KTable<String, Long> sums = sumsOf(builder.stream("in"));
+            sums.toStream().to("out");
+            (isFilled ? sums.filter((key, sum) -> true, Materialized.as("all")) : sums)
+                    .toStream()
+                    .to("other");
+        });
+        ShadowSwitch correcting = tool().correcting(Set.of("other"));
+
+        if (isFilled) {
+            run(correcting);
+            assertThat(values("other")).containsExactly(111L);
+        } else {
+            assertThatThrownBy(correcting::plan).hasMessageContaining("--accept partial-correction");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {12, 40})
+    void finalWindowsExceedTheOffsetMetadata_eachIsEmittedOnceWithoutAQuestion(int count) {
+        Consumer<StreamsBuilder> code = builder -> {
+            KGroupedStream<String, Long> grouped =
+                    builder.<String, Long>stream("in").repartition().groupByKey();
+            IntStream.range(10, 10 + count)
+                    .forEach(sizeMs -> grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMillis(sizeMs)))
+                            .reduce(Long::sum)
+                            .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                            .toStream((window, sum) -> window.key())
+                            .to("out"));
+        };
+        startOriginal(code, 1, 2);
+        original.stop(true);
+        original.deploy(build(code));
+        startShadow(code);
+
+        run(tool());
+        write(3);
+
+        assertThat(values("out")).hasSize(2 * count).filteredOn(sum -> sum == 1).hasSize(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, AGREES", "2, DIFFERS"})
+    void tableKeepsChanging_comparisonDecides(long factor, Finding expected) {
+        startOriginal(sums(KStream::repartition), 1_000_000);
+        startShadow(sums(in -> in.repartition().mapValues(value -> factor * value)));
+        LongStream.range(0, 600).forEach(step -> original.at(original.elapsedMs() + 30 * step, () -> produce(1)));
+
+        assertThat(compare(Set.of())).isEqualTo(Map.of(expected, 1L));
+    }
+
+    @Test
+    void eventsAreComparedByKey_comparisonSuggestsTheOption() {
+        startOriginal(
+                builder -> builder.stream("in")
+                        .flatMapValues(any -> List.of(1L, 2L))
+                        .to("out"),
+                1);
+        startShadow(builder ->
+                builder.stream("in").flatMapValues(any -> List.of(2L, 1L)).to("out"));
+
+        compare(Set.of());
+
+        assertThat(lines).anyMatch(line -> line.endsWith("use --events out"));
+    }
+
+    @Test
+    void originalRepeatsEventsAfterARestore_comparisonMissesNone() {
+        Consumer<StreamsBuilder> code = builder -> builder.stream("in").to("out");
+        startOriginal(code, 1);
+        Savepoint saved = save();
+        write(2, 2);
+        original.stop(false);
+        original.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+        original.deploy(build(code));
+        startShadow(code);
+
+        assertThat(compare(Set.of("out"))).isEqualTo(Map.of(Finding.AGREES, 3L));
+    }
+
+    private void startOriginal(Consumer<StreamsBuilder> code, long... values) {
+        var settings = new Properties();
+        settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "dead");
+        settings.put(
+                StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
+                LogAndContinueProcessingExceptionHandler.class);
+        settings.put(
+                StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
+                BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
+        settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, 100);
+        original = new SimulatedApp(build(code), settings, directory, 1);
+        shadow = original.addApplication("next", build(code), Map.of(StreamsConfig.SHADOW_OF_CONFIG, "app"));
+        original.createTopic("in", 2);
+        List.of("other", "out", "dead").forEach(topic -> original.createTopic(topic, 1));
+        original.deploy(build(code));
+        write(values);
+    }
+
+    private void startShadow(Consumer<StreamsBuilder> code) {
+        shadow.deploy(build(code));
+        shadow.runFor(3_000);
+    }
+
+    private Savepoint save() {
+        original.stop(false);
+        Savepoint saved = original.savepoints().create(directory.resolve("saved"));
+        original.deploy(original.blueprint());
+        return saved;
+    }
+
+    private void restore(Savepoint saved) {
+        shadow.savepoints().restore(saved, RestoreOptions.defaults());
+    }
+
+    private void write(long... values) {
+        LongStream.of(values).forEach(this::produce);
+        original.runFor(3_000);
+    }
+
+    private void produce(long value) {
+        timestamp += 1_000;
+        original.write(List.of(new ProducerRecord<>("in", null, timestamp, "a", value)));
+    }
+
+    private void replay(SimulatedApp side) {
+        isFixed = true;
+        side.deadLetters().replay(any -> true);
+        side.awaitReplays();
+    }
+
+    private List<Long> values(String topic) {
+        return Lists.transform(original.read(topic), TestRecord::value);
+    }
+
+    private void assertAsks(String answer, String... details) {
+        assertThatThrownBy(() -> run(tool()))
+                .hasMessageContainingAll(ObjectArrays.concat("--accept " + answer, details));
+    }
+
+    private ShadowSwitch tool() {
+        LogProvider ofRunning = Proxies.mapping(
+                LogProvider.class,
+                shadow.logOfTools(SimulatedInstance::withFrequentLookups),
+                "open",
+                (LogClient log) -> Proxies.around(LogClient.class, log, (method, arguments, call) -> {
+                    if (method.equals("join")) {
+                        throw new GroupMaxSizeReachedException("the group has members");
+                    }
+                    return call.get();
+                }));
+        return ShadowSwitch.of(shadow.settingsOfTools(), ofRunning).withProgress(lines::add);
+    }
+
+    private void run(ShadowSwitch tool) {
+        assertThat(tool.run(Duration.ofMinutes(1), time())).isTrue();
+    }
+
+    private Map<Finding, Long> compare(Set<String> events) {
+        return ShadowComparison.of(shadow.settingsOfTools())
+                .only(Set.of("out"))
+                .withEvents(events)
+                .run(shadow.logOfTools(), time(), lines::add)
+                .get(0)
+                .counts();
+    }
+
+    private CommandTime time() {
+        return new CommandTime(shadow.cluster().timeline(), shadow::runFor);
+    }
+
+    private KStream<String, Long> failing(KStream<String, Long> in) {
+        return in.peek((key, value) -> Preconditions.checkArgument(isFixed || value != BAD));
+    }
+
+    private static Consumer<StreamsBuilder> sums(UnaryOperator<KStream<String, Long>> before) {
+        return builder -> sumsOf(before.apply(builder.stream("in"))).toStream().to("out");
+    }
+
+    private static KTable<String, Long> sumsOf(KStream<String, Long> in) {
+        return in.groupByKey().reduce(Long::sum);
+    }
+
+    private static Topology build(Consumer<StreamsBuilder> code) {
+        var builder = new StreamsBuilder();
+        code.accept(builder);
+        return builder.build();
+    }
+
+    private static final class Batches extends ContextualProcessor<String, Long, String, Long> {
+        private Timers<String, Long> timers;
+
+        @Override
+        public void init(ProcessorContext<String, Long> context) {
+            super.init(context);
+            timers = context.timers(
+                    TIMERS, timer -> context.forward(new Record<>(timer.key(), timer.payload(), timer.dueMs())));
+        }
+
+        @Override
+        public void process(Record<String, Long> record) {
+            long sum = timers.get(record.key(), "batch").map(Timer::payload).orElse(0L) + record.value();
+            timers.setInEventTime(record.key(), "batch", record.timestamp() + 10, sum);
+        }
+    }
+}
