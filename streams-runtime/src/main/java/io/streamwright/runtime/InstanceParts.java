@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.change.deploy.DeploymentCheck;
+import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.shadow.OriginalOffsets;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.log.GroupMembership;
@@ -30,6 +31,7 @@ record InstanceParts(
             LayoutTracker layout,
             Optional<ShadowStart> shadow,
             DeploymentCheck deployment,
+            InputWatch inputs,
             TaskDefinitions definitions) {
         boolean isShadow() {
             return shadow.isPresent();

@@ -4,6 +4,8 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.deploy.DeploymentCheck;
+import io.streamwright.change.input.InputWatch;
+import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.shadow.OriginalOffsets;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.DeploymentTopic;
@@ -126,15 +128,25 @@ final class InstanceStart {
         cleanup.add(partitioner::close);
         services.localTasks().partitioner(partitioner);
 
+        var inputs = new InputWatch(
+                () -> new LiveReaders(
+                        services.topology(),
+                        layout.current(),
+                        settings.applicationId(),
+                        deployment.fills().recorded()),
+                log.forBookkeeping(),
+                services.clock(),
+                threads.background());
         var definitions = new TaskDefinitions(
                 services,
                 log,
                 deployment.keyWatches(),
                 deployment.fills(),
                 task -> deployment.corrections().connect(task, threads.background()),
-                deployment.editedStores());
+                deployment.editedStores(),
+                inputs::found);
 
-        return new Verified(layout, shadow, deployment, definitions);
+        return new Verified(layout, shadow, deployment, inputs, definitions);
     }
 
     /** The member records the deployment when the group has admitted it. */

@@ -70,6 +70,7 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
                         threads.background(),
                         services().settings().workers().errors().jitter());
         parts.pollReplays();
+        parts.verified().inputs().poll();
         diskSpace.checkBlockedWrites();
         parts.workers().isolateSlowTasks(threads.background());
         parts.joined().participant().limitWaitForMovingTasks();

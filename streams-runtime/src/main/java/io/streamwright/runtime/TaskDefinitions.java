@@ -1,5 +1,7 @@
 package io.streamwright.runtime;
 
+import io.streamwright.task.input.OffsetGap;
+import io.streamwright.task.input.GapFinder;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -52,9 +54,10 @@ final class TaskDefinitions {
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
     private final Set<String> editedStores;
+private final Consumer<OffsetGap> gaps;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of());
+        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), gap -> {});
     }
 
     TaskDefinitions(
@@ -63,7 +66,8 @@ final class TaskDefinitions {
             Map<String, KeyWatch> keyWatches,
             Fills fills,
             Consumer<TaskAccess> corrections,
-            Set<String> editedStores) {
+            Set<String> editedStores, Consumer<OffsetGap> gaps) {
+this.gaps = gaps;
         this.editedStores = editedStores;
         this.fills = fills;
         this.corrections = corrections;
@@ -104,7 +108,7 @@ final class TaskDefinitions {
                 globals,
                 offsetResets(spec),
                 offsetHistory::checkUncommittedInput,
-                new TopicSamples(log, ReaderOptions.Purpose.RESTORE));
+                new TopicSamples(log, ReaderOptions.Purpose.RESTORE), () -> new GapFinder(gaps, services.clock()));
     }
 
     TaskEnvironment environment(TaskId id) {

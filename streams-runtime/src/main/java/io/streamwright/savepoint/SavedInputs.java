@@ -153,17 +153,13 @@ final class SavedInputs {
 
     /** Returns the keys of the tables that have only the keys of an input, and none from an edit. One that is loaded from it has no others. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input) {
-        Set<String> edited = EditMarks.in(manifest.deployment()).places();
-        List<Supplier<KeyIndex>> tables = new ArrayList<>();
-        for (String name : readers.storesOn(input.topic(), InputUse.ROWS)) {
-            StoreRecord store = requireNonNull(manifest.deployment().get(name));
-            if (store.topic().equals(input.topic())) {
-                return List.of(() -> KeyIndex.EMPTY);
-            }
-            store.partitioning()
-                    .filter(rows -> rows.keyedBy().equals(Set.of(input.topic())) && !edited.contains(name))
-                    .map(any -> manifest.changelogs().get(name))
-                    .flatMap(changelog -> changelog.partition(input.partition()))
+        if (readers.storesOn(input.topic(), InputUse.ROWS).stream().map(this::sourceOf).anyMatch(input.topic()::equals)) {
+return List.of(() -> KeyIndex.EMPTY);
+}
+List<Supplier<KeyIndex>> tables = new ArrayList<>();
+for (String name : readers.tablesKeyedBy(input.topic(), manifest.deployment())) {
+Optional.ofNullable(manifest.changelogs().get(name))
+.flatMap(changelog -> changelog.partition(input.partition()))
                     .map(SavedTopic.Partition::file)
                     .ifPresent(file ->
                             tables.add(() -> new KeyIndex(file.records(), each -> file.forEach(directory, each))));

@@ -1,5 +1,7 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.GapFinder;
+import java.util.function.BiConsumer;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.store.TaskStores;
 import io.streamwright.task.graph.StoreFeed;
@@ -28,16 +30,17 @@ final class StoreFeeds {
                     settings.defaultExtractor(),
                     definition.samples());
             feeds.add(feed);
-            context.stores().restoreThrough(store, through(feed), feed::close);
+GapFinder gaps = definition.gapFinders().get();
+            context.stores().restoreThrough(store, through(feed, (fetched, committed) -> gaps.loaded(fetched, context.stores().position(store), store, committed)), feed::close);
         });
     }
 
-    private TaskStores.RestoreThrough through(StoreFeed feed) {
+    private TaskStores.RestoreThrough through(StoreFeed feed, BiConsumer<FetchedRecords, OffsetAndMetadata> onBatch) {
         return new TaskStores.RestoreThrough() {
             @Override
             public long take(FetchedRecords fetched, OffsetAndMetadata committed) {
-                try {
-                    return feed.restore(fetched, committed);
+                onBatch.accept(fetched, committed);
+try { return feed.restore(fetched, committed);
                 } catch (RuntimeException e) {
                     failure = e;
                     throw e;

@@ -127,6 +127,7 @@ public record TaskAssembly(
         return new TaskInputs(
                 environment.taskId(),
                 new InputQueues(queues, settings.maxIdleMs()),
+                definition.gapFinders(),
                 new StartOffsets(
                         input.lookups(),
                         definition.offsetResets(),

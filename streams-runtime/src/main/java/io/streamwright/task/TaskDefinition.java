@@ -1,5 +1,7 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.GapFinder;
+import java.util.function.Supplier;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.StateStore;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param offsetResets the reset policy for partitions without a committed offset; earliest if absent
  * @param requireNeverCommitted throws for a partition whose committed offset has expired
  * @param samples reads records with which a restore can tell a bad record from an outage
+ * @param gapFinders creates a finder for each reader of an input
  */
 public record TaskDefinition(
         SubTopology subTopology,
@@ -32,7 +35,7 @@ public record TaskDefinition(
         GlobalStores globals,
         Map<TopicPartition, AutoOffsetReset> offsetResets,
         Consumer<TopicPartition> requireNeverCommitted,
-        TopicSamples samples) {
+        TopicSamples samples, Supplier<GapFinder> gapFinders) {
     public TaskDefinition {
         inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
         stores = List.copyOf(stores);

@@ -62,12 +62,12 @@ final class PackageMap {
             change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph control
             change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill
             change.edit   : PUBLIC topology loop log store transaction task task.input task.graph task.rollback
-            change.input  : topology log assign control
+            change.input  : topology log assign control loop store task.input
             change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input change.correct
             change.shadow : PUBLIC topology loop log assign task.input control change.input
             change.command: . errors topology loop log assign task.input control change.replay change.input
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit change.input
             micrometer    : loop runtime
             reset         : . errors topology loop log assign runtime change.replay task.input control change.command
             savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct

@@ -89,6 +89,24 @@ final class DeploymentTopicTest {
     }
 
     @Test
+    void recordHasChangedSinceADecision_isReplacedOnlyIfTasksAreNotConcerned() {
+        topic.createIfMissing(Map.of());
+        var writer = new DeploymentWriter(topic, Clock.system());
+        Deployment stale = topic.read().deployment();
+        var ofOther = new Entry.Corrections(1, List.of(), "first", Set.of());
+        writer.replace(stale, stale.withCorrections(ofOther));
+
+        assertThatThrownBy(() -> writer.replace(
+                        stale, stale.withCorrections(new Entry.Corrections(2, List.of(), "second", Set.of()))))
+                .isInstanceOf(TimeoutException.class);
+        writer.replace(stale, stale.withIdsFor(Set.of("a"), Set.of("a")));
+        writer.fence();
+
+        assertThat(topic.read().deployment().corrections()).isEqualTo(ofOther);
+        assertThat(topic.read().deployment().topicIds()).containsOnlyKeys("a");
+    }
+
+    @Test
     void unknownEvent_isRefusedByTheHistory_andPassedByAnInstance() {
         var instance = new Instance(topic);
 

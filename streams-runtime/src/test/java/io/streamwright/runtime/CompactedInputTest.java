@@ -11,10 +11,16 @@ import com.google.common.collect.Maps;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
+import io.streamwright.change.input.InputWatch;
+import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.input.RetainedInput;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.FetchedRecords;
@@ -26,8 +32,10 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.loop.Clock;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
@@ -35,9 +43,13 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.state.Stores;
+import io.streamwright.task.input.OffsetGap;
+import io.streamwright.testing.Warnings;
+import io.streamwright.topology.Blueprint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -52,6 +64,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on an input from which records have gone. Each write takes two offsets, of which the second is its marker. */
@@ -298,6 +311,85 @@ final class CompactedInputTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all", "stream"})
+    void inputIsCompactedWhileStopped_instanceWarns(String reader) throws InterruptedException {
+        topology = reader.equals("stream") ? sumOfStream() : sumOfTable(reader);
+        run();
+        harness.write("in", "bob", reader.equals("all") ? "21" : null);
+        removed.addAll(reader.equals("all") ? Set.of(2L) : Set.of(2L, 4L));
+        String cause = Map.of(
+                        "none", "unread tombstones", "all", "a store is loaded from", "stream", "without a record")
+                .get(reader);
+
+        Warnings.infoOf(InputWatch.class, logged -> {
+            try (StreamsApp app = harness.app(topology, harness.settings())) {
+                app.start();
+                await().untilAsserted(() -> assertThat(logged.get()).contains("WARN", "input in", cause, "[sum"));
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compact", "delete"})
+    void tableHasMetAGap_warnsOnlyOfARowWithoutARecord(String presentPolicy) throws InterruptedException {
+        topology = sumOfTable("none");
+        harness.write("in", "cid", "3");
+        run();
+        harness.write("in", "cid", null);
+        run();
+        removed.addAll(Set.of(4L, 6L));
+        harness.log().topics().alterConfig("in", Map.of("cleanup.policy", presentPolicy), Set.of());
+        assertThat(warningsAtGap(harness.log(), 0)).isEmpty();
+
+        removed.add(2L);
+
+        assertThat(warningsAtGap(harness.log(), 0)).singleElement().asString().contains("tombstones", "[sum, table]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "compact,true,1,0",
+        "compact,false,1,1",
+        "compact,true,99,1",
+        "delete,false,1,0",
+        "delete,false,99,1",
+        "delete,true,99,0"
+    })
+    void streamHasMetAGap_warnsUnlessMarkersExplainIt(String policy, boolean hasMarkers, long ageMs, int warnings) {
+        topology = sumOfStream();
+        harness.log()
+                .topics()
+                .alterConfig("in", Map.of("cleanup.policy", policy, "delete.retention.ms", "50"), Set.of());
+        LogClient log = changing(
+                harness.log(), "stableOffsets|endOffsets", (partition, end) -> hasMarkers ? end : (Long) end - 1);
+
+        assertThat(warningsAtGap(log, ageMs)).hasSize(warnings);
+    }
+
+    @Test
+    void tableHasAnOutput_resetWarnsThatItKeepsDeletedRows() throws InterruptedException {
+        topology = sumOfTable("none");
+        run();
+
+        assertThat(resetNotes()).anyMatch(line -> line.startsWith("output rows is not corrected"));
+    }
+
+    private List<String> warningsAtGap(LogClient log, long ageMs) {
+        Blueprint blueprint = topology.blueprint();
+        TaskLayout layout = LayoutResolver.resolve(
+                blueprint, "app", new TopicSetup(log, false, 1), new InternalTopicSettings(Map.of()));
+        var readers = new LiveReaders(
+                blueprint,
+                layout,
+                "app",
+                new DeploymentTopic(log, "app").read().deployment().stores());
+        var watch = new InputWatch(() -> readers, log, Clock.system(), Runnable::run);
+        return Warnings.of(
+                InputWatch.class,
+                () -> watch.found(new OffsetGap(new TopicPartition("in", 0), 1, ageMs, Optional.empty())));
+    }
+
     private Topology sumOfTable(String optimization) {
         var builder = new StreamsBuilder();
         KTable<String, String> table = builder.table("in", Materialized.as(Stores.inMemoryKeyValueStore("table")));
@@ -406,15 +498,17 @@ final class CompactedInputTest {
 
     /** Changes the result of some queries for each partition. */
     private LogProvider changing(String queries, BiFunction<TopicPartition, Object, Object> change) {
+        return Proxies.<LogProvider, LogClient>mapping(
+                LogProvider.class, likeKafka, "open", log -> changing(log, queries, change));
+    }
+
+    private static LogClient changing(
+            LogClient log, String queries, BiFunction<TopicPartition, Object, Object> change) {
         Proxies.Interceptor changed = (method, arguments, call) -> method.matches(queries)
                 ? Maps.transformEntries(
                         (Map<?, ?>) call.get(), (key, value) -> change.apply((TopicPartition) key, value))
                 : call.get();
-        return Proxies.<LogProvider, LogClient>mapping(
-                LogProvider.class,
-                likeKafka,
-                "open",
-                log -> Proxies.<LogClient, LogTopics>mapping(
-                        LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, changed)));
+        return Proxies.<LogClient, LogTopics>mapping(
+                LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, changed));
     }
 }

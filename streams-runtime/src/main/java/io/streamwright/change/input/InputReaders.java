@@ -1,5 +1,9 @@
 package io.streamwright.change.input;
 
+import com.google.common.collect.Sets;
+import java.util.HashSet;
+import io.streamwright.control.EditMarks;
+import java.util.Optional;
 import com.google.common.base.Enums;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
@@ -44,6 +48,19 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         layout.internalTopics().forEach(topic -> uses.rowKeySet().remove(topic.name()));
         return new InputReaders(ImmutableTable.copyOf(uses));
     }
+
+    /** Returns the inputs that are read as tables. */
+static Set<String> inputsOfTables(Blueprint topology, TaskLayout layout, String applicationId) {
+var paths = new Paths(topology, layout, applicationId);
+Set<String> inputs = new HashSet<>();
+for (TableOperator table : topology.tables().all()) {
+if (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE) {
+inputs.addAll(Maps.filterValues(paths.inputsFor(List.of(new Need(table.node(), InputUse.ROWS))), InputUse.ROWS::equals).keySet());
+}
+}
+layout.internalTopics().forEach(topic -> inputs.remove(topic.name()));
+return inputs;
+}
 
     /**
      * Reads the notes. Earlier releases wrote none, so their stores count as needing every record of their sources.
@@ -101,7 +118,13 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
                 Maps.filterValues(uses.row(input), List.of(wanted)::contains).keySet());
     }
 
-    /** A node, and what a store needs of its results. */
+    /** Returns the tables that have only the keys of an input, and none from an edit. */
+public Set<String> tablesKeyedBy(String input, Map<String, StoreRecord> stores) {
+return Sets.filter(Sets.difference(storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),
+name -> Optional.ofNullable(stores.get(name)).flatMap(StoreRecord::partitioning).filter(rows -> rows.keyedBy().equals(Set.of(input))).isPresent());
+}
+
+/** A node, and what a store needs of its results. */
     private record Need(String node, InputUse use) {}
 
     /** Follows the needs of stores upstream, through all topics that the topology both writes and reads. */
@@ -123,10 +146,13 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         }
 
         Map<String, InputUse> inputsOf(StoreNode store) {
-            List<Need> own = tables.ofStore(store.name())
+            return inputsFor(tables.ofStore(store.name())
                     .map(table -> List.of(new Need(table.node(), InputUse.ROWS)))
-                    .orElseGet(() -> needs(store.processors(), InputUse.RECORDS));
-            Map<String, InputUse> inputs = new HashMap<>();
+                    .orElseGet(() -> needs(store.processors(), InputUse.RECORDS)));
+}
+
+Map<String, InputUse> inputsFor(List<Need> own) {
+Map<String, InputUse> inputs = new HashMap<>();
             for (Need need : Traverser.<Need>forGraph(this::before).breadthFirst(own)) {
                 topicsBySource.get(need.node()).forEach(input -> inputs.merge(input, need.use(), Comparators::max));
             }

@@ -1,5 +1,6 @@
 package io.streamwright.change.input;
 
+import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
@@ -45,6 +46,11 @@ public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and for a gap that could only raise a doubt. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
+private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
+private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
+private static final String LACKS_ROWS = "may have lost rows to compaction that a store is loaded from";
+private static final String LACKS_START = "has lost its first records, which a store is loaded from";
+
     private final LogClient log;
     private final TopicPartition partition;
     private final long offset;
@@ -52,7 +58,7 @@ public final class RetainedInput {
     private final long endOffset;
     private final Supplier<Optional<Map<String, String>>> settings;
     private final Supplier<Optional<Long>> reportedCleanOffset;
-    private final Supplier<Long> cleanOffset = Suppliers.memoize(this::findCleanOffset);
+    private final Supplier<Long> cleanerBound = Suppliers.memoize(this::findCleanerBound);
 
     /**
      * The state with which the stores begin to read.
@@ -94,7 +100,11 @@ public final class RetainedInput {
                 .toList();
     }
 
-    /** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
+    static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
+return from(log, Map.of(partition, offset)).get(0);
+}
+
+/** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
     public static List<InputLoss> losses(
             LogClient log, Map<TopicPartition, Long> offsets, InputReaders readers, State state) {
         return from(log, Maps.filterKeys(offsets, input -> readers.uses().containsRow(input.topic()))).stream()
@@ -125,7 +135,7 @@ public final class RetainedInput {
             if (!ofStreams.isEmpty() && mayLackRecords(state)) {
                 losses.add(loss(
                         ofStreams,
-                        "has offsets without a record, which compaction may have removed",
+                        LACKS_RECORDS,
                         isCompactionLikelyToHarm(readers, state)));
             }
         } catch (AuthorizationException | OffsetOutOfRangeException unreadable) {
@@ -138,7 +148,7 @@ public final class RetainedInput {
         if (state.equals(State.EMPTY) || offset >= endOffset) {
             return false;
         }
-        long horizon = tombstoneHorizon().orElseGet(cleanOffset);
+        long horizon = tombstoneHorizon().orElseGet(this::cleanOffset);
         List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
         return firstGap(offset, horizon) < horizon
                 && (tables.isEmpty() || tables.stream().anyMatch(keys -> !hasRecordsFor(keys.get())));
@@ -161,9 +171,9 @@ public final class RetainedInput {
         if (offset >= endOffset) {
             return false;
         }
-        long limit = Math.min(cleanOffset.get(), isKnown() ? endOffset : offset + SAMPLE_OFFSETS);
+        long limit = Math.min(cleanOffset(), isKnown() ? endOffset : offset + SAMPLE_OFFSETS);
         long gap = firstGap(offset, limit);
-        return gap < limit && mayHaveCompactedFrom(gap, state);
+        return gap < limit && mayHaveCompactedFrom(gap, cleanOffset(), state);
     }
 
     /** Empty stores miss the whole past of a table too. Without the settings, only a gap before the first record is no marker. */
@@ -173,26 +183,95 @@ public final class RetainedInput {
         }
         // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
         return isKnown()
-                && (reportedCleanOffset.get().isPresent() || firstGap(endOffset - 1, endOffset) == endOffset)
+                && (reportedCleanOffset.get().isPresent() || !endsWithMarker())
                 && !readers.storesOn(partition.topic(), InputUse.RECORDS).isEmpty()
                 && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
     }
 
     /** Returns what stores miss that are loaded from the records below the offset, where later ones may have replaced them. */
     public Optional<InputLoss> lossBelow(Set<String> stores, State state) {
-        if (offset < endOffset && mayHaveCompactedFrom(offset, state) && firstGap(startOffset, offset) < offset) {
-            return Optional.of(loss(stores, "may have lost rows to compaction that a store is loaded from", isKnown()));
+        if (offset < endOffset && mayHaveCompactedFrom(offset, cleanOffset(), state) && firstGap(startOffset, offset) < offset) {
+            return Optional.of(loss(stores, LACKS_ROWS, isKnown()));
         }
         return startOffset > 0
                 ? Optional.of(new InputLoss(
-                        partition.topic(), stores, "has lost its first records, which a store is loaded from", false))
+                        partition.topic(), stores, LACKS_START, false))
                 : Optional.empty();
     }
 
-    /** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */
-    private boolean mayHaveCompactedFrom(long from, State state) {
-        return !scan(from, cleanOffset.get(), any -> false)
-                || (from < tombstoneHorizon().orElseGet(cleanOffset) && mayHaveExpiredTombstones(state));
+    /** Returns what a task has probably missed that found no record at the offset. */
+List<InputLoss> lossesAtGap(InputReaders readers, boolean isTable, State state) {
+List<InputLoss> losses = new ArrayList<>();
+if (isTable && isOverdue(state) && hasMissedDeletion(state)) {
+losses.add(loss(readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
+"may have lost unread tombstones to delete.retention.ms", true));
+}
+Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
+if (!ofStreams.isEmpty() && isCleanerSuspected(state) && mayHaveCompactedFrom(offset, cleanerBound.get(), state)) {
+losses.add(loss(ofStreams, LACKS_RECORDS, true));
+}
+return losses;
+}
+
+private boolean hasMissedDeletion(State state) {
+boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
+if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
+return false;
+}
+List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
+// The task runs on, so its keys may come from beyond the former end.
+return tables.isEmpty() ? isCleanerSuspected(state)
+: tables.stream().map(Supplier::get).anyMatch(keys -> !at(log, partition, offset).hasRecordsFor(keys));
+}
+
+/** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
+Optional<InputLoss> lossOfLoad(long gapOffset, Set<String> stores, State state) {
+if (gapOffset < startOffset) {
+return Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, true));
+}
+// An expired tombstone is a gap of its own, which the task has yet to meet.
+return offset < endOffset && isCleanerSuspected(state) && hasRecordIn(offset, cleanerBound.get())
+? Optional.of(loss(stores, LACKS_ROWS, true)) : Optional.empty();
+}
+
+/**
+ * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
+ * they and the present policy count against compaction. For an overdue reader, it takes both to clear it.
+ */
+private boolean isCleanerSuspected(State state) {
+if (reportedCleanOffset.get().isPresent()) {
+return true;
+}
+if (state.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
+return false;
+}
+return isOverdue(state) ? (isKnown() && mayBeCompacted()) || !hasTransactions() : mayBeCompacted() && !hasTransactions();
+}
+
+/** Returns whether a reader is further behind than a compacted topic allows for. */
+private boolean isOverdue(State state) {
+return state.ageMs() >= setting(TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
+}
+
+/** Returns whether the partition ends with a marker, or has an open transaction. */
+private boolean hasTransactions() {
+Set<TopicPartition> one = Set.of(partition);
+long highWatermark = requireNonNull(log.topics().endOffsets(one).get(partition));
+return requireNonNull(log.topics().stableOffsets(one).get(partition)) < highWatermark || endsWithMarker();
+}
+
+private boolean endsWithMarker() {
+return firstGap(endOffset - 1, endOffset) < endOffset;
+}
+
+private boolean hasRecordIn(long from, long to) {
+return !scan(from, to, any -> false);
+}
+
+/** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */
+    private boolean mayHaveCompactedFrom(long from, long cleanOffset, State state) {
+        return hasRecordIn(from, cleanOffset)
+                || (from < tombstoneHorizon().orElse(cleanOffset) && mayHaveExpiredTombstones(state));
     }
 
     private boolean mayHaveExpiredTombstones(State state) {
@@ -204,18 +283,21 @@ public final class RetainedInput {
                 log.topics().tombstoneHorizons(Set.of(partition)).get(partition));
     }
 
-    /** Returns an offset that the cleaner has not passed. */
-    private long findCleanOffset() {
+    /** Returns an offset that the cleaner has not passed, unless the topic had another policy. */
+private long cleanOffset() {
+return reportedCleanOffset.get().isPresent() || mayBeCompacted() ? cleanerBound.get() : 0;
+}
+
+/** Returns an offset that the cleaner has never passed. It keeps no record without a key. */
+private long findCleanerBound() {
         if (reportedCleanOffset.get().isPresent()) {
             return Math.min(endOffset, reportedCleanOffset.get().orElseThrow());
         }
-        if (!mayBeCompacted()) {
-            return 0;
-        }
+        
         Set<Long> keys = new HashSet<>();
         var repeated = new AtomicLong(endOffset);
         scan(offset - SAMPLE_OFFSETS, offset + SAMPLE_OFFSETS, record -> {
-            if (record.key() != null && !keys.add(KeyIndex.hashOf(record.key()))) {
+            if (record.key() == null || !keys.add(KeyIndex.hashOf(record.key()))) {
                 repeated.set(record.offset());
             }
             return repeated.get() == endOffset;
@@ -236,14 +318,15 @@ public final class RetainedInput {
     }
 
     /** Returns 0 for a setting that is hidden, since it then protects no record. */
-    private long durationMs(String setting) {
-        return settings.get()
-                .map(known -> known.get(setting))
-                .map(Longs::tryParse)
-                .orElse(0L);
-    }
+    private long durationMs(String name) {
+return setting(name).orElse(0L);
+}
 
-    private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
+private Optional<Long> setting(String name) {
+return settings.get().map(known -> known.get(name)).map(Longs::tryParse);
+}
+
+private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
         return new InputLoss(
                 partition.topic(),
                 stores,
@@ -276,4 +359,8 @@ public final class RetainedInput {
     public long startOffset() {
         return startOffset;
     }
+
+long endOffset() {
+return endOffset;
+}
 }

@@ -1,5 +1,8 @@
 package io.streamwright.task.input;
 
+import java.util.Objects;
+import com.google.common.collect.Maps;
+import java.util.function.Supplier;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.client.PartitionLookups;
@@ -29,6 +32,7 @@ public final class TaskInputs {
 
     private final TaskId task;
     private final InputQueues queues;
+private final Map<InputQueue, GapFinder> finders;
     private final StartOffsets startOffsets;
     private final TaskInput input;
     private final int maxBufferedRecords;
@@ -45,9 +49,10 @@ public final class TaskInputs {
     private long handedRecords;
 
     public TaskInputs(
-            TaskId task, InputQueues queues, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
+            TaskId task, InputQueues queues, Supplier<GapFinder> newFinder, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
         this.task = task;
         this.queues = queues;
+this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
         this.startOffsets = startOffsets;
         this.input = input;
         this.maxBufferedRecords = maxBufferedRecords;
@@ -85,6 +90,7 @@ public final class TaskInputs {
         TopicPartition partition = fetched.partition();
         InputQueue queue = queues.queue(partition);
         long bytesBefore = queue.bytes();
+long fromOffset = queue.fetchedOffset();
         long nextOffset = queue.add(fetched, Math.max(shareBytes - bytesBefore, spareBytes));
         if (nextOffset != fetched.nextOffset()) {
             input.seek(partition, nextOffset);
@@ -94,7 +100,8 @@ public final class TaskInputs {
         } else {
             lagging.remove(partition);
         }
-        return queue.bytes() - bytesBefore;
+        Objects.requireNonNull(finders.get(queue)).fetched(fetched, fromOffset, queue.partitionTime(), nextOffset == fetched.nextOffset() && !lagging.contains(partition));
+return queue.bytes() - bytesBefore;
     }
 
     /** Returns whether a partition had more records on the log at its last fetch, and may read them. */

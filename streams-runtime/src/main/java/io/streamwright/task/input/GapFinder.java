@@ -1,0 +1,91 @@
+package io.streamwright.task.input;
+
+import java.util.Optional;
+import io.streamwright.loop.Clock;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import java.util.function.Consumer;
+import io.streamwright.log.FetchedRecords;
+/**
+ * Reports the first {@link OffsetGap} of each batch that a task reads from one partition while it is behind. It does no work for each record.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class GapFinder {
+    /** A reader that has caught up is taken to be ahead of the cleaner for this long, so its gaps cost no requests. */
+    private static final long LIVE_MS = 5_000;
+
+    private final Consumer<OffsetGap> listener;
+    private final Clock clock;
+
+    /** When the reader last lacked nothing, because it was at the end or had no rows yet. */
+    private long wholeAtMs;
+
+    private boolean hasCaughtUp;
+
+    public GapFinder(Consumer<OffsetGap> listener, Clock clock) {
+        this.listener = listener;
+        this.clock = clock;
+    }
+
+    /** Takes a batch that the task has queued. */
+    void fetched(FetchedRecords batch, long fromOffset, long partitionTime, boolean isLast) {
+        if (fromOffset == 0) {
+            wholeAtMs = clock.nowMs();
+        }
+        if (hasGap(batch, fromOffset)) {
+            int before = countBeforeGap(batch, fromOffset);
+            long previousMs = before == 0 ? partitionTime : batch.records().get(before - 1).timestamp();
+            report(new OffsetGap(batch.partition(), fromOffset + before, ageAfter(previousMs), Optional.empty()));
+        }
+        noteEnd(isLast);
+    }
+
+    /** Takes a batch that is about to be loaded into a store. */
+    public void loaded(FetchedRecords batch, long fromOffset, String store, OffsetAndMetadata committed) {
+        if (hasGap(batch, fromOffset)) {
+            report(new OffsetGap(
+                    batch.partition(),
+                    fromOffset + countBeforeGap(batch, fromOffset),
+                    ageAfter(CommittedTime.decode(committed.metadata()).partitionTime()),
+                    Optional.of(new OffsetGap.Load(store, committed.offset()))));
+        }
+        noteEnd(batch.nextOffset() >= committed.offset());
+    }
+
+    private static boolean hasGap(FetchedRecords batch, long fromOffset) {
+        return fromOffset + batch.records().size() < batch.nextOffset();
+    }
+
+    private static int countBeforeGap(FetchedRecords batch, long fromOffset) {
+        int low = 0;
+        int high = batch.records().size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (batch.records().get(middle).offset() == fromOffset + middle) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** A missed record is younger than the one before it. A timestamp in the future tells nothing, unless it is near. */
+    private long ageAfter(long previousMs) {
+        long nowMs = clock.nowMs();
+        return Math.min(Math.abs(nowMs - previousMs), Math.abs(nowMs - wholeAtMs));
+    }
+
+    private void report(OffsetGap gap) {
+        if (!hasCaughtUp || gap.ageMs() >= LIVE_MS) {
+            listener.accept(gap);
+        }
+    }
+
+    private void noteEnd(boolean isAtEnd) {
+        if (isAtEnd) {
+            hasCaughtUp = true;
+            wholeAtMs = clock.nowMs();
+        }
+    }
+}

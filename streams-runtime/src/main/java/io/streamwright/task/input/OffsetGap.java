@@ -1,0 +1,14 @@
+package io.streamwright.task.input;
+
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+/**
+ * An offset of an input at which a task has found no record. Transactions leave such gaps, and so does compaction.
+ *
+ * @param ageMs how long a record at the task's position can have been waiting
+ * @param load present if the task was loading a store from the records that it has processed before
+ */
+public record OffsetGap(TopicPartition partition, long offset, long ageMs, Optional<Load> load) {
+    /** A store that is loaded from the records below a committed offset. */
+    public record Load(String store, long endOffset) {}
+}
