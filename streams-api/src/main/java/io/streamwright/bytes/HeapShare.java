@@ -1,0 +1,37 @@
+package io.streamwright.bytes;
+
+/** The default limit of each large use of the heap, which the JVM sizes for its container. docs/operating.md lists them. */
+public enum HeapShare {
+    CACHED_STATE(4),
+    UNCOMMITTED_STATE(10, 64),
+    /** The changes of one task that wait for the disk. They are copied while they are written. */
+    UNWRITTEN_STATE(16, 16),
+    INPUT_OF_A_THREAD(16, 32),
+    UNCOMMITTED_OUTPUT(16, 64),
+    PRODUCER_BUFFERS(8, 256),
+    SINK_BATCHES(16, 32),
+    SUBSCRIPTIONS_OF_A_JOIN(256, 16),
+    EMBEDDED_LOG_TAIL(8, 64),
+    EMBEDDED_LOG_CLEANER(16, 256);
+
+    private final int divisor;
+    private final long maxBytes;
+
+    HeapShare(int divisor) {
+        this(divisor, Integer.MAX_VALUE);
+    }
+
+    HeapShare(int divisor, long maxMebibytes) {
+        this.divisor = divisor;
+        this.maxBytes = maxMebibytes << 20;
+    }
+
+    /** Returns the limit in this process. */
+    public long bytes() {
+        return of(Runtime.getRuntime().maxMemory());
+    }
+
+    public long of(long heapBytes) {
+        return Math.min(maxBytes, heapBytes / divisor);
+    }
+}
