@@ -75,17 +75,11 @@ public final class SimulatedApp implements AutoCloseable {
 
     private final SimulatedCluster cluster;
     private final Timeline timeline;
-    private final Path directory;
+
     private final Turns turns;
-    private final String instancePrefix;
-    private final List<SimulatedInstance> instances = new ArrayList<>();
-    private final Map<TaskId, Set<TopicPartition>> changelogs = new HashMap<>();
-    private final Map<TaskId, Set<String>> sinks = new HashMap<>();
 
-    private SimulatedProgram application;
-
+    private Side side;
     private UnaryOperator<LogClient> ofTools = UnaryOperator.identity();
-    private List<TaskSpec> tasks = List.of();
 
     /** Creates an empty cluster and one instance that is not started. The seed decides the order of turns and messages. */
     public SimulatedApp(Topology topology, Properties settings, Path directory, long seed) {
@@ -100,20 +94,27 @@ public final class SimulatedApp implements AutoCloseable {
         all.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
         all.putAll(settings);
         this.turns = turns;
-        this.instancePrefix = instancePrefix;
+
         this.cluster = turns.cluster();
         this.timeline = cluster.timeline();
-        this.application = SimulatedProgram.of(topology, new StreamsConfig(all), timeline);
-        this.directory = directory;
+        this.side =
+                new Side(directory, instancePrefix, SimulatedProgram.of(topology, new StreamsConfig(all), timeline));
         addInstance();
     }
 
     /** Adds another application to the cluster, with one instance that is not started. It has these settings, apart from some. */
     public SimulatedApp addApplication(String id, Topology topology, Map<String, ?> changed) {
-        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        Map<String, Object> settings = new HashMap<>(side.program.config().originals());
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
         settings.putAll(changed);
-        return new SimulatedApp(topology, settings, directory.resolve(id), turns, id + "-");
+        return new SimulatedApp(topology, settings, side.directory.resolve(id), turns, id + "-");
+    }
+
+    /** Lets this object stand for another application on its cluster, and the other object for this one, as after a switch. */
+    public void exchangeWith(SimulatedApp other) {
+        Side own = side;
+        side = other.side;
+        other.side = own;
     }
 
     public SimulatedCluster cluster() {
@@ -121,23 +122,23 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     public String id() {
-        return application.config().applicationId();
+        return side.program.config().applicationId();
     }
 
     /** Gives tools and the next deployment another application id. Its group takes the place of the present one. */
     public void rename(String id) {
-        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        Map<String, Object> settings = new HashMap<>(side.program.config().originals());
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
-        application = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
-        instances.forEach(SimulatedInstance::loseDisk);
+        side.program = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
+        side.instances.forEach(SimulatedInstance::loseDisk);
         cluster.deleteOffsets();
     }
 
     /** Takes a setting from tools and the next deployment. */
     public void removeSetting(String name) {
-        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        Map<String, Object> settings = new HashMap<>(side.program.config().originals());
         settings.remove(name);
-        application = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
+        side.program = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
     }
 
     // ---- topics
@@ -166,11 +167,15 @@ public final class SimulatedApp implements AutoCloseable {
     /** Returns what a read-committed consumer gets from a topic with one partition. */
     public List<TestRecord<String, Long>> read(String topic) {
         return cluster.partition(new TopicPartition(topic, 0)).read(0, Integer.MAX_VALUE).records().stream()
-                .map(record -> new TestRecord<>(
-                        new String(record.key(), UTF_8),
-                        record.value() == null ? null : Longs.fromByteArray(record.value()),
-                        Instant.ofEpochMilli(record.timestamp())))
+                .map(SimulatedApp::decode)
                 .toList();
+    }
+
+    public static TestRecord<String, Long> decode(LogRecord record) {
+        return new TestRecord<>(
+                new String(record.key(), UTF_8),
+                record.value() == null ? null : Longs.fromByteArray(record.value()),
+                Instant.ofEpochMilli(record.timestamp()));
     }
 
     /** Returns the records of a topic's committed transactions, including those that are compacted or still lack their marker. */
@@ -190,19 +195,19 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Adds an instance that is not started. */
     public void addInstance() {
-        String name = instancePrefix + (char) ('a' + instances.size());
-        var instance = new SimulatedInstance(name, () -> application, cluster, directory.resolve(name), turns.seed());
-        instances.add(instance);
+        String name = side.instancePrefix + (char) ('a' + side.instances.size());
+        var instance = new SimulatedInstance(name, side::program, cluster, side.directory.resolve(name), turns.seed());
+        side.instances.add(instance);
         turns.add(instance);
     }
 
     public List<SimulatedInstance> instances() {
-        return List.copyOf(instances);
+        return List.copyOf(side.instances);
     }
 
     /** Returns the instance whose process has a client; empty if that process has ended. */
     public Optional<SimulatedInstance> instanceOf(SimulatedClient client) {
-        return instances.stream()
+        return side.instances.stream()
                 .filter(instance -> instance.isProcessOf(client))
                 .findFirst();
     }
@@ -228,30 +233,31 @@ public final class SimulatedApp implements AutoCloseable {
      * @throws IncompatibleDeploymentException if all are refused
      */
     public void deploy(Topology topology) {
-        deploy(SimulatedProgram.of(topology, application.config(), timeline));
+        deploy(SimulatedProgram.of(topology, side.program.config(), timeline));
     }
 
     /** Deploys a changed copy of the {@link #blueprint}. */
     public void deploy(Blueprint changed) {
-        deploy(new SimulatedProgram(changed, application.config(), timeline));
+        deploy(new SimulatedProgram(changed, side.program.config(), timeline));
     }
 
     private void deploy(SimulatedProgram next) {
-        SimulatedProgram former = application;
-        application = next;
+        SimulatedProgram former = side.program;
+        side.program = next;
         Map<SimulatedInstance, RuntimeException> refusals = new LinkedHashMap<>();
-        instances.forEach(instance -> instance.start(failure -> refusals.put(instance, failure)));
+        side.instances.forEach(instance -> instance.start(failure -> refusals.put(instance, failure)));
         long endMs = elapsedMs() + Turns.MAX_WAIT_MS;
         interruptWhen(() -> {
             assertThat(elapsedMs()).as("the end of the first start").isLessThan(endMs);
-            return refusals.size() == instances.size() || instances.stream().anyMatch(SimulatedInstance::hasStarted);
+            return refusals.size() == side.instances.size()
+                    || side.instances.stream().anyMatch(SimulatedInstance::hasStarted);
         });
-        if (refusals.size() == instances.size()) {
-            application = former;
+        if (refusals.size() == side.instances.size()) {
+            side.program = former;
             throw Iterables.getLast(refusals.values());
         }
         refusals.values().forEach(SimulatedInstance::reportStop);
-        instances.forEach(SimulatedInstance::requireStart);
+        side.instances.forEach(SimulatedInstance::requireStart);
         lookUpTasks();
     }
 
@@ -262,23 +268,24 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Puts a wrapper between the cluster and the next processes of the present instances. */
     public void wrapInstances(UnaryOperator<LogClient> wrapper) {
-        instances.forEach(instance -> instance.wrapClients(wrapper));
+        side.instances.forEach(instance -> instance.wrapClients(wrapper));
     }
 
     /** Returns the application's settings, with a state directory that no instance uses. */
     public Map<String, Object> settingsOfTools() {
-        Map<String, Object> settings = new HashMap<>(application.config().originals());
-        settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("tools").toString());
+        Map<String, Object> settings = new HashMap<>(side.program.config().originals());
+        settings.put(
+                StreamsConfig.STATE_DIR_CONFIG, side.directory.resolve("tools").toString());
         return settings;
     }
 
     /** Returns the tool for savepoints. Time passes while it waits for the cluster. */
     public Savepoints savepoints() {
-        return Savepoints.of(application.config().originals(), logOfTools());
+        return Savepoints.of(side.program.config().originals(), logOfTools());
     }
 
     public DeadLetterQueue deadLetters() {
-        return SimulatedReplay.of(application.config(), logOfTools(), timeline::note);
+        return SimulatedReplay.of(side.program.config(), logOfTools(), timeline::note);
     }
 
     /** Puts a wrapper between the cluster and the tools. */
@@ -355,10 +362,10 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Ends all instances. */
     public void stop(boolean crashes) {
-        instances.stream()
+        side.instances.stream()
                 .filter(SimulatedInstance::isUp)
                 .forEach(crashes ? SimulatedInstance::crash : SimulatedInstance::requestClose);
-        runUntil("the instances have stopped", () -> instances.stream().noneMatch(SimulatedInstance::isUp));
+        runUntil("the instances have stopped", () -> side.instances.stream().noneMatch(SimulatedInstance::isUp));
         runFor(500);
     }
 
@@ -375,96 +382,96 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Begins the starts of all instances. */
     public void start() {
-        instances.forEach(SimulatedInstance::start);
+        side.instances.forEach(SimulatedInstance::start);
         lookUpTasks();
     }
 
     private void lookUpTasks() {
         try (LogClient log = cluster.connect(COPIES)) {
             TaskLayout layout = LayoutResolver.resolve(
-                    blueprint(), id(), new TopicSetup(log, false, 1), InternalTopicSettings.of(application.config()));
-            TaskDefinitions definitions = application.definitions(directory.resolve(COPIES), log);
-            tasks = layout.tasks().stream()
+                    blueprint(), id(), new TopicSetup(log, false, 1), InternalTopicSettings.of(side.program.config()));
+            TaskDefinitions definitions = side.program.definitions(side.directory.resolve(COPIES), log);
+            side.tasks = layout.tasks().stream()
                     .sorted(Comparator.comparing(TaskSpec::id))
                     .toList();
-            for (TaskSpec task : tasks) {
-                changelogs.put(
+            for (TaskSpec task : side.tasks) {
+                side.changelogs.put(
                         task.id(),
                         definitions.stores(task).stream()
                                 .flatMap(store -> store.changelog().stream())
                                 .collect(Collectors.toSet()));
-                sinks.put(task.id(), findSinks(task));
+                side.sinks.put(task.id(), findSinks(task));
             }
         }
     }
 
     private Set<String> findSinks(TaskSpec task) {
         Set<String> topics = new TreeSet<>(Set.of(new ReplayTopic(id()).name()));
-        Optional.ofNullable(application.config().deadLetterQueueTopic()).ifPresent(topics::add);
+        Optional.ofNullable(side.program.config().deadLetterQueueTopic()).ifPresent(topics::add);
         for (TopologyNode node : task.subTopology().nodes()) {
             if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
                 topics.add(fixed.topic().resolve(id()));
             }
         }
-        ShadowTopics.of(application.config())
+        ShadowTopics.of(side.program.config())
                 .ifPresent(names ->
                         topics.addAll(topics.stream().map(names::copyOf).toList()));
         return topics;
     }
 
     public Blueprint blueprint() {
-        return application.blueprint();
+        return side.program.blueprint();
     }
 
     /** Returns the fills of the instances that have started. */
     public List<Fills> fills() {
-        return instances.stream()
+        return side.instances.stream()
                 .filter(SimulatedInstance::hasStarted)
                 .map(SimulatedInstance::fills)
                 .toList();
     }
 
     public Object setting(String name) {
-        return application.config().originals().get(name);
+        return side.program.config().originals().get(name);
     }
 
     // ---- tasks
 
     /** Returns the tasks of the application, once it was started. */
     public List<TaskSpec> tasks() {
-        return tasks;
+        return side.tasks;
     }
 
     /** Returns the tasks whose offsets a transaction has. */
     public List<TaskSpec> tasksIn(Transaction transaction) {
         Set<TopicPartition> inputs =
                 transaction.hasOffsetsOf(id()) ? transaction.offsets().keySet() : Set.of();
-        return tasks.stream()
+        return side.tasks.stream()
                 .filter(task -> !Collections.disjoint(inputs, task.inputs().keySet()))
                 .toList();
     }
 
     public Set<TopicPartition> changelogsOf(TaskSpec task) {
-        return changelogs.get(task.id());
+        return side.changelogs.get(task.id());
     }
 
     /** Returns the topics that a task's sinks and exception handlers write. */
     public Set<String> sinksOf(TaskSpec task) {
-        return sinks.get(task.id());
+        return side.sinks.get(task.id());
     }
 
     /** Opens empty stores for a task, which the caller must close. */
     public StandbyTask openCopy(TaskSpec task) {
         try (LogClient log = cluster.connect("copies")) {
-            return application
-                    .definitions(directory.resolve(COPIES), log)
+            return side.program
+                    .definitions(side.directory.resolve(COPIES), log)
                     .openStandby(task, TaskDefinition.GlobalStores.NONE);
         }
     }
 
     /** Deletes the files of all copies, which must be closed. */
     public void deleteCopies() {
-        new StateDirectory(directory.resolve(COPIES)).delete();
+        new StateDirectory(side.directory.resolve(COPIES)).delete();
     }
 
     // ---- time
@@ -508,7 +515,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     @Override
     public void close() {
-        for (SimulatedInstance instance : instances) {
+        for (SimulatedInstance instance : side.instances) {
             if (instance.isUp()) {
                 instance.crash();
             }
@@ -516,5 +523,27 @@ public final class SimulatedApp implements AutoCloseable {
             turns.remove(instance);
         }
         deleteCopies();
+    }
+
+    /** The machines and the tasks of one application. */
+    private static final class Side {
+        final Path directory;
+        final String instancePrefix;
+        final List<SimulatedInstance> instances = new ArrayList<>();
+        final Map<TaskId, Set<TopicPartition>> changelogs = new HashMap<>();
+        final Map<TaskId, Set<String>> sinks = new HashMap<>();
+
+        SimulatedProgram program;
+        List<TaskSpec> tasks = List.of();
+
+        Side(Path directory, String instancePrefix, SimulatedProgram program) {
+            this.directory = directory;
+            this.instancePrefix = instancePrefix;
+            this.program = program;
+        }
+
+        SimulatedProgram program() {
+            return program;
+        }
     }
 }

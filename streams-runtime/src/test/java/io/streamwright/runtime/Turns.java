@@ -99,7 +99,7 @@ final class Turns {
             if (timeline.nextActionMs() != Long.MAX_VALUE) {
                 activeMs = timeline.elapsedMs(); // such as a slow call, whose result or retry is still to come
             }
-            return timeline.elapsedMs() >= activeMs + quietMs;
+            return timeline.elapsedMs() >= Math.max(activeMs, cluster.lastRejectionMs()) + quietMs;
         });
     }
 

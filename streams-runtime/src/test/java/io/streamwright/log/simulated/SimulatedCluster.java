@@ -47,6 +47,7 @@ public final class SimulatedCluster {
     private final Set<String> unreadableTopics = new HashSet<>();
     private final Set<String> sparedTopics = new HashSet<>();
     private long purgesHeldUntilMs;
+    private long lastRejectionMs;
 
     /** Creates a cluster without topics. The seed decides how long messages take. */
     public SimulatedCluster(long seed) {
@@ -103,6 +104,10 @@ public final class SimulatedCluster {
     /** Returns whether all partitions can be read and written. */
     public boolean isAvailable() {
         return partitions().stream().allMatch(partition -> partition.isWritable() && servesFetches(partition));
+    }
+
+    public boolean hasOpenTransactions() {
+        return partitions().stream().anyMatch(partition -> partition.stableOffset() < partition.endOffset());
     }
 
     /** Returns whether all members run, have their assignment and want no other. */
@@ -233,8 +238,13 @@ public final class SimulatedCluster {
         if (transaction.outcome == Outcome.UNDECIDED
                 && rejections.getOrDefault(kind, any -> false).test(transaction)) {
             timeline.note(transaction + " is rejected");
+            lastRejectionMs = timeline.elapsedMs();
             throw new TransactionAbortableException("the brokers have rejected " + transaction);
         }
+    }
+
+    public long lastRejectionMs() {
+        return lastRejectionMs;
     }
 
     public void throttle(Throttle newThrottle) {
@@ -276,7 +286,7 @@ public final class SimulatedCluster {
         purgesHeldUntilMs = timeline.elapsedMs() + durationMs;
     }
 
-    long purgesHeldUntilMs() {
+    public long purgesHeldUntilMs() {
         return purgesHeldUntilMs;
     }
 

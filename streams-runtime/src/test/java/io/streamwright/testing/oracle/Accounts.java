@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Sums of payments beside a generated topology, which a {@link History} can edit and replay into. One is directly on the input,
+ * Sums of payments beside a generated topology, which a {@link Lifetime} can edit and replay into. One is directly on the input,
  * one behind a repartition, and one behind a topic that the application writes and reads.
  */
 final class Accounts {

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 /** Something that happens in a {@link Lifetime}. Producers write before, during and after each. */
 enum Action {
-    /** Another of the {@link RandomVersions} starts, often while the last one still fills its stores. */
+    /** Another version starts, often while the last one still fills its stores. */
     DEPLOY(Feature.LIFETIME, 4),
-    /** Records meet {@link Bugs}, and become dead letters. */
+    /** Records meet bugs, and become dead letters. */
     SKIP(Feature.SKIPS, 3),
     /** The bugs are fixed, and the dead letters are replayed into the running or stopped application. */
     REPLAY(Feature.SKIPS, 2),
@@ -19,7 +19,7 @@ enum Action {
     BACK_UP(Feature.BACKUPS, 2),
     /** Any savepoint is restored, for its own version or the present one. */
     RESTORE(Feature.LIFETIME, 5),
-    /** A new savepoint is restored with forwarded edits. */
+    /** A new savepoint is restored with edits. */
     EDIT(Feature.FORWARDED_EDITS, 2),
     /** A new savepoint is restored under another application id. */
     MOVE(Feature.MOVES, 2),

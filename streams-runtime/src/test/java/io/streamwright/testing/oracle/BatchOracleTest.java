@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
-    private static final long SEED_WITH_UNFINISHED_EMISSION = 391_971_165;
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
@@ -48,7 +47,7 @@ final class BatchOracleTest {
 
     @ParameterizedTest(name = "seed={0}{1}")
     @Tag("slow")
-    @CsvSource({"1, ''", "3, ''", "0, ',RESCALE'"})
+    @CsvSource({"1, ''", "3, ''", "0, ',LIFETIME'"})
     @KafkaNames.OddSeeds
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -69,61 +68,6 @@ final class BatchOracleTest {
         check(seed, "", directory);
     }
 
-    static LongStream seedsOfRescales() {
-        return QuickShare.seeds(4, 1_000);
-    }
-
-    @ParameterizedTest(name = "seed={0}")
-    @Tag("slow")
-    @MethodSource("seedsOfRescales")
-    @KafkaNames.OddSeeds
-    void rescaledTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(seed, ",RESCALE", directory);
-    }
-
-    @Test
-    @Tag("slow")
-    void crashWhileWindowsAreEmitted_isRescaledAfterAnotherRun(@TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(SEED_WITH_UNFINISHED_EMISSION, ",RESCALE,-SHARED_CLUSTER", directory);
-    }
-
-    static LongStream seedsOfHistories() {
-        return QuickShare.seeds(4, 1_000);
-    }
-
-    @ParameterizedTest(name = "seed={0}")
-    @Tag("slow")
-    @MethodSource("seedsOfHistories")
-    @KafkaNames.OddSeeds
-    void historyOfCommands_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(seed, ",HISTORY", directory);
-    }
-
-    static LongStream seedsOfLiveCommands() {
-        return QuickShare.seeds(4, 1_000);
-    }
-
-    @ParameterizedTest(name = "seed={0}")
-    @Tag("slow")
-    @MethodSource("seedsOfLiveCommands")
-    @KafkaNames.OddSeeds
-    void liveCommands_endWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(seed, ",LIVE_COMMANDS", directory);
-    }
-
-    @Test
-    @Tag("slow")
-    @LongRuns.Only
-    void liveCommands_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        Set<Situation> wanted = EnumSet.complementOf(Situation.ofSwitches());
-        wanted.removeAll(Situation.ofFills());
-        requireSituations(wanted, Feature.LIVE_COMMANDS, directory);
-    }
-
     @Test
     @Tag("slow")
     @LongRuns.Only
@@ -140,18 +84,6 @@ final class BatchOracleTest {
             missing.removeAll(tally.situations());
         }
         assertThat(missing).isEmpty();
-    }
-
-    /**
-     * Both applications have no deployment record. In 322, one of several sums has no row at a restart. In 540, a savepoint precedes the
-     * first commit in an intermediate topic.
-     */
-    @ParameterizedTest(name = "seed={0}")
-    @Tag("slow")
-    @ValueSource(longs = {322, 540})
-    void seedThatFoundAnErrorInAHistory_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
-            throws IOException {
-        check(seed, ",HISTORY", directory);
     }
 
     static LongStream seedsOfSwitches() {
@@ -186,8 +118,9 @@ final class BatchOracleTest {
     @LongRuns.Only
     void lifetimes_meetEveryPairOfActions(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
         var tally = new Tally();
-        Set<Object> missing =
-                Sets.union(tally.missingPairs(), Sets.difference(Situation.ofFills(), tally.situations()));
+        Set<Object> missing = Sets.union(
+                tally.missingPairs(),
+                Sets.difference(EnumSet.complementOf(Situation.ofSwitches()), tally.situations()));
         Set<Feature> actions = EnumSet.range(Feature.SKIPS, Feature.CLEANING);
         for (long seed = 0; seed < 1_000 && !missing.isEmpty(); seed++) {
             // This checks the generator. The test above reports wrong results.
@@ -246,7 +179,7 @@ final class BatchOracleTest {
     @Tag("slow")
     void savedKeysAreNotThoseOfTheCompactedInput_restoreAsksNothing(
             @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(8, ",LIFETIME", directory);
+        check(8, ",LIFETIME,-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS", directory);
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
@@ -293,7 +226,7 @@ final class BatchOracleTest {
     void seedThatFoundAnErrorWithFailingRecords_passes(
             long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
         Set<Feature> allowed = Feature.withoutComparisons();
-        allowed.add(Feature.GOING_BACK);
+
         allowed.remove(Feature.SHARED_CLUSTER);
         var choices =
                 new Choices(seed, allowed, Set.of(Feature.FAILING_RECORDS, Feature.REGISTRY_OUTAGES), any -> true);

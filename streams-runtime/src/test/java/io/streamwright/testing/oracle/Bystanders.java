@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Bystanders {
     static final String OUTPUT = "bystanders-out";
 
-    private static final String INPUT = "bystanders";
+    static final String INPUT = "bystanders";
     private static final int PARTITIONS = 2;
     private static final long INTERVAL_MS = 500;
     private static final List<String> KEYS = IntStream.range(0, PARTITIONS)
@@ -51,8 +51,8 @@ final class Bystanders {
         return choices.has(Feature.OUTAGES)
                 || choices.has(Feature.FAILOVER)
                 || choices.has(Feature.SHARED_CLUSTER)
-                || choices.has(Feature.LIVE_COMMANDS)
-                || (choices.has(Feature.LIFETIME) && (choices.has(Feature.BACKUPS) || choices.has(Feature.DRAINS)))
+                || choices.has(Feature.BACKUPS)
+                || choices.has(Feature.DRAINS)
                 || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
     }
 

@@ -29,7 +29,7 @@ import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Tables beside a generated topology: prices, and orders that refer to them. Some prices fail on their way into their table and
- * some in the join, and rows change again before a {@link History} replays those.
+ * some in the join, and rows change again before a {@link Lifetime} replays those.
  */
 final class Catalog {
     static final String PRICES = "prices";

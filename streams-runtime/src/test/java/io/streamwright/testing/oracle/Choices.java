@@ -30,12 +30,18 @@ final class Choices {
         this.seed = seed;
         this.always = always;
         this.keeps = keeps;
-        for (Feature feature : allowed) {
-            if ((always.contains(feature) || dice(feature.name()).oneIn(feature.oneSeedIn()))
-                    && takes(feature.name())) {
+        for (Feature feature : Sets.immutableEnumSet(allowed)) {
+            if ((has(Feature.LIFETIME) || !feature.isPartOfALifetime()) && isDrawn(feature) && takes(feature.name())) {
                 features.add(feature);
             }
         }
+    }
+
+    private boolean isDrawn(Feature feature) {
+        Dice dice = dice(feature.name());
+        return always.contains(feature)
+                || dice.oneIn(feature.oneSeedIn())
+                || (has(Feature.STREAMS) && feature.isFrequentWithStreams() && dice.oneIn(2));
     }
 
     long seed() {

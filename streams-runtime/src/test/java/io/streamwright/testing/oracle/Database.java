@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -31,6 +32,8 @@ final class Database {
     private static final int FAULTS = 4;
 
     private final List<Table> tables = new ArrayList<>();
+
+    private boolean mayForget = true;
 
     private enum Fault {
         REFUSES,
@@ -77,7 +80,8 @@ final class Database {
             case LOSES_A_RESPONSE -> table.lostResponses++;
             case HANGS -> dice.pick(app.instances()).stallBlockingCalls(dice.pick(List.of(700, 8_000)));
             case FORGETS ->
-                table.rows.loseCommits(dice.between(0, table.rows.records().size()));
+                table.rows.loseCommits(
+                        mayForget ? dice.between(0, table.rows.records().size()) : 0);
         }
     }
 
@@ -89,13 +93,22 @@ final class Database {
         String id = app.id();
         Map<TopicPartition, OffsetAndMetadata> committed = Map.copyOf(app.committedOffsets());
         Map<Table, List<Written>> backups = Maps.toMap(tables, table -> List.copyOf(table.history));
-        return () -> backups.forEach((table, history) -> table.goBack(history.stream()
-                .filter(written -> app.id().equals(id)
-                        || written.position.offset()
-                                <= committed
-                                        .getOrDefault(written.partition, new OffsetAndMetadata(0))
-                                        .offset())
-                .toList()));
+        Predicate<Written> isKept = written -> app.id().equals(id)
+                || !written.partition.topic().startsWith(id + "-")
+                || written.position.offset()
+                        <= committed
+                                .getOrDefault(written.partition, new OffsetAndMetadata(0))
+                                .offset();
+        return () -> {
+            stopForgetting();
+            backups.forEach((table, history) ->
+                    table.goBack(history.stream().filter(isKept).toList()));
+        };
+    }
+
+    /** A savepoint lacks the records that a sink has written, so no later loss of those could be repaired. */
+    void stopForgetting() {
+        mayForget = false;
     }
 
     /** Returns whether no table has too few rows. An idle sink takes a while to notice a loss. */
@@ -136,8 +149,9 @@ final class Database {
             history.addAll(backup);
             for (Collection<Written> ofPartition :
                     Multimaps.index(backup, Written::partition).asMap().values()) {
-                Written last =
-                        Collections.max(ofPartition, Comparator.comparingLong(written -> written.position.offset()));
+                Written last = Collections.max(
+                        Lists.reverse(List.copyOf(ofPartition)),
+                        Comparator.comparingInt(written -> written.rows.size()));
                 rows.open(last.partition).write(last.rows, last.position);
             }
         }

@@ -86,7 +86,7 @@ enum Feature {
     /** The {@link Registry} is down for a while. */
     REGISTRY_OUTAGES(3),
     PAUSES(3),
-    /** Empty stores start from snapshots, of which some are damaged. They stay on in the run with a savepoint. */
+    /** Empty stores start from snapshots, of which some are damaged.  */
     SNAPSHOTS(3),
 
     // ---- properties
@@ -100,20 +100,8 @@ enum Feature {
     SAME_IN_DRIVER(1),
     /** The driver's constructors are checked too, which have no idle time, and no watermarks with one partition. */
     PLAIN_DRIVER(4),
-    /** A {@link Redeployment} follows the other runs. */
-    REDEPLOYMENT(4),
-    /** The topology runs once more, with a savepoint and its restore in the middle. */
-    SAVEPOINT(2),
-    /** With failing records it runs once more, in which an earlier savepoint is restored before the replay. */
-    GOING_BACK(4),
-    /** Instead of all other runs, the topology gets more partitions in the middle, once or twice. It is not among {@code all}. */
-    RESCALE(1),
-    /** Instead of all other runs, the topology has a {@link History}. It is not among {@code all}. */
-    HISTORY(1),
-    /** Instead of all other runs, tables have a {@link Lifetime}. It is not among {@code all}. */
+    /** Instead of all other runs, an application has a {@link Lifetime}. It is not among {@code all}. */
     LIFETIME(1),
-    /** Instead of all other runs, the topology meets {@link LiveCommands}. It is not among {@code all}. */
-    LIVE_COMMANDS(1),
     /** Instead of all other runs, the topology has a {@link SwitchedRun}. It is not among {@code all}. */
     SWITCH(1),
 
@@ -131,6 +119,20 @@ enum Feature {
     OUTPUT_FILTERS(6),
     /** See {@link Lookups}. */
     LOOKUPS(3),
+    /** It is that of a {@link StreamApplication}, instead of a {@link TableApplication}. */
+    STREAMS(2),
+    /** The streams are one chain of calls, delays and repartitions, whose generated names each deployment changes. */
+    CHAIN(8),
+    /** A {@link Shop} runs beside the streams. */
+    ACCOUNTS(3),
+    /** Commands are run by {@link Users} with random ACLs. */
+    ACLS(4),
+    /** See {@link Operators#areCareful}. */
+    DRY_RUNS(4),
+    /** Commits are slow around the commands for a running application. */
+    BACKLOGS(4),
+    /** After the results of the streams are judged, a savepoint is restored, and they are judged again. */
+    GOING_BACK(4),
 
     // ---- actions of a lifetime; see Action
     SKIPS(3),
@@ -153,6 +155,19 @@ enum Feature {
         return oneSeedIn;
     }
 
+    boolean isPartOfALifetime() {
+        return compareTo(STORE_WRITES) >= 0;
+    }
+
+    /** Streams have few deployments, and get more commands instead. */
+    boolean isFrequentWithStreams() {
+        return compareTo(BACKLOGS) >= 0 && compareTo(DRAINS) <= 0;
+    }
+
+    static boolean hasOnlyDeployments(Choices choices) {
+        return EnumSet.range(LENIENT, CLEANING).stream().noneMatch(choices::has);
+    }
+
     /** Returns those that change how a topology is run, and none of its results. */
     static Set<Feature> disturbances() {
         return EnumSet.range(SEVERAL_INSTANCES, PAUSES);
@@ -165,8 +180,7 @@ enum Feature {
 
     /** Returns those of a cheap trial, which runs its topology once and has no flood. */
     static Set<Feature> withoutComparisons() {
-        return parse(
-                "all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER,-REDEPLOYMENT,-SAVEPOINT,-GOING_BACK");
+        return parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER");
     }
 
     /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */
@@ -174,9 +188,7 @@ enum Feature {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
-                case "all" ->
-                    features.addAll(
-                            EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, LIFETIME, LIVE_COMMANDS, SWITCH)));
+                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(LIFETIME, SWITCH)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

@@ -3,7 +3,6 @@ package io.streamwright.testing.oracle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.streamwright.TopologyDescription;
@@ -24,11 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Reads each output of a {@link Lifetime} from its beginning, as a consumer does, and compares it with the batch computation.
+ * Reads each output of a {@link TableApplication} from its beginning, as a consumer does, and compares it with the batch computation.
  *
  * <p><b>Rule:</b> a difference needs an {@link Excuse} that this run gave. One that names a store or an input covers that table and those
  * behind it. One that names an output covers only those of its keys that have got no record since.
@@ -41,7 +39,7 @@ final class Judge {
     private final BaseTables bases;
     private final Bugs bugs;
     private final Tally tally;
-    private final Set<String> messages = new HashSet<>();
+    private final OutputNotices outputs;
     private final List<Notice> notices = new ArrayList<>();
 
     /** By table, the names that its stores and its input have had. */
@@ -52,33 +50,24 @@ final class Judge {
 
     private Version version = Version.EMPTY;
 
-    /** Something that the user was told, with the end offsets that the topics among its subjects then had. */
-    private record Notice(Excuse kind, Set<String> subjects, Map<String, Long> endOffsets) {}
+    /** Something that the user was told. */
+    private record Notice(Excuse kind, Set<String> subjects) {}
 
     Judge(SimulatedApp app, BaseTables bases, Bugs bugs, Tally tally) {
         this.bugs = bugs;
         this.app = app;
         this.bases = bases;
         this.tally = tally;
+        outputs = new OutputNotices(app, tally);
     }
 
     /** Takes a warning, a line of a command's report, or an accepted question. */
     void hear(String message) {
-        if (messages.add(message)) {
-            app.cluster().timeline().note("told: " + message);
-        }
         for (Excuse kind : Excuse.values()) {
             Set<String> subjects = kind.subjectsOf(message);
             if (!subjects.isEmpty() && hasItsCause(kind)) {
-                notices.add(new Notice(
-                        kind,
-                        subjects,
-                        Maps.toMap(
-                                Sets.intersection(
-                                        subjects, app.cluster().topics().names()),
-                                topic -> app.cluster()
-                                        .partition(new TopicPartition(topic, 0))
-                                        .endOffset())));
+                notices.add(new Notice(kind, subjects));
+                outputs.hear(kind, subjects);
             }
         }
     }
@@ -175,7 +164,7 @@ final class Judge {
             long offset = last == null ? -1 : last.offset();
             if (!Workload.isTick(key)
                     && !Objects.equals(value, expected.get(key))
-                    && !isExcused(notice -> offset < notice.endOffsets.getOrDefault(view.output(), -1L))) {
+                    && !outputs.excuses(view.output(), offset)) {
                 requireExcuse(
                         view,
                         OUTPUTS,
@@ -204,8 +193,7 @@ final class Judge {
             return false;
         }
         return notice.subjects.stream()
-                .map(subject ->
-                        subject.replaceAll("^(app|" + LiveCommands.OTHER_ID + ")-|-(changelog|repartition)$", ""))
+                .map(subject -> ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", ""))
                 .anyMatch(names.get(view.name())::contains);
     }
 

@@ -2,7 +2,6 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.drain.DrainException;
@@ -11,33 +10,24 @@ import io.streamwright.log.LogClient;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
-import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.testing.oracle.CommandProcess.Fate;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 
-/**
- * Saves and drains a running application at random moments, and later restores each savepoint.
- *
- * <p>With a restore, the readers of the outputs go back to the moment of the command's last reading. They then end with the batch
- * results only if the savepoint has exactly the state of that moment.
- */
+/** Saves and drains a running application. */
 final class LiveCommands {
-    static final String RESTORED = "a savepoint of a running application continues with the batch results";
     static final String SUCCEEDS = "once faults stop, a savepoint succeeds and a drain ends";
-    static final String OTHER_ID = "moved";
 
     /** Outlasts all disturbances. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
@@ -50,18 +40,15 @@ final class LiveCommands {
     private final Consumer<Situation> met;
     private final DrainAudit drains;
     private final UnaryOperator<LogClient> lookups;
-    private final Map<Path, Cut> savepoints = new LinkedHashMap<>();
 
+    private int savepoints;
     private boolean isBusy;
     private long slowUntilMs;
 
-    /** The world around the application. */
-    interface Surroundings {
-        /** Returns an action that brings back its present state. */
-        Runnable backUp();
-    }
+    /** A savepoint, with the action that takes the model back to the moment of the command's last reading. */
+    record Backup(Savepoint savepoint, Runnable model) {}
 
-    private record Cut(long timeMs, List<Runnable> backups, Set<Situation> situations) {}
+    private record Cut(Runnable model, Set<Situation> situations) {}
 
     /** Prepares an application that has not started. */
     LiveCommands(
@@ -79,7 +66,7 @@ final class LiveCommands {
         this.met = met;
         drains = new DrainAudit(app);
         Dice dice = choices.dice("load");
-        if (dice.oneIn(6) && choices.takes("rare-lookups")) {
+        if ((dice.oneIn(6) && choices.takes("rare-lookups")) || choices.has(Feature.ACLS)) {
             app.instances().forEach(SimulatedInstance::lookUpRarely);
             lookups = UnaryOperator.identity();
         } else {
@@ -97,37 +84,25 @@ final class LiveCommands {
                         .ifPresent(sender -> sender.stallWorker(dice.between(50, 400))));
     }
 
-    /** Runs a savepoint and a drain in either order, each after a random part of a time. */
-    void run(long maxDelayMs, Surroundings surroundings) {
-        for (String step : choices.dice("commands")
-                .pick(List.of(List.of("save", "drain"), List.of("save", "drain"), List.of("drain", "save")))) {
-            Dice dice = choices.dice(step);
-            if (choices.takes(step)) {
-                long delayMs = maxDelayMs * dice.between(0, 99) / 100;
-                slowUntilMs = dice.oneIn(3) ? 0 : app.elapsedMs() + delayMs + 4_000;
-                app.runFor(delayMs);
-                if (step.equals("save")) {
-                    save(dice, surroundings);
-                } else {
-                    drain(dice, surroundings);
-                }
-            }
-        }
+    /** Runs for a while with slow commits, which last into the next command. */
+    void buildUpBacklog(long durationMs) {
+        slowUntilMs = app.elapsedMs() + durationMs + 4_000;
+        app.runFor(durationMs);
     }
 
-    Savepoint save(Dice dice, Surroundings surroundings) {
-        save(dice, surroundings, bystanders::awaitResult);
-        return Savepoint.open(Iterables.getLast(savepoints.keySet()));
+    Backup save(Dice dice, Supplier<Runnable> model) {
+        return save(dice, model, bystanders::awaitResult);
     }
 
-    private void save(Dice dice, Surroundings surroundings, Runnable afterFailure) {
-        Path target = directory.resolve("savepoint" + savepoints.size());
+    private Backup save(Dice dice, Supplier<Runnable> model, Runnable afterFailure) {
+        Path target = directory.resolve("savepoint" + savepoints++);
+        var cut = new AtomicReference<Cut>();
         boolean needsPause = dice.oneIn(2);
         repeat(
                 "savepoint",
                 dice,
                 process -> {
-                    process.onStableOffsets(() -> savepoints.put(target, cut(surroundings)));
+                    process.onStableOffsets(() -> cut.set(new Cut(model.get(), Situation.in(app))));
                     isBusy = needsPause;
                     Savepoints command = Savepoints.of(app.settingsOfTools(), process.log(lookups))
                             .withProgress(this::note);
@@ -138,23 +113,12 @@ final class LiveCommands {
                     assertThat(target).doesNotExist();
                     afterFailure.run();
                 });
-        savepoints.get(target).situations.forEach(met);
+        cut.get().situations.forEach(met);
+        return new Backup(Savepoint.open(target), cut.get().model);
     }
 
-    /** The dead letters stay, since a replay must tell by itself which of them a restore has made void. */
-    private Cut cut(Surroundings surroundings) {
-        Set<String> outputs = app.tasks().stream()
-                .flatMap(task -> app.sinksOf(task).stream())
-                .filter(topic -> !topic.startsWith(app.id() + "-") && !topic.equals(FailingRecords.TOPIC))
-                .collect(Collectors.toSet());
-        List<Runnable> backups = new ArrayList<>(List.of(surroundings.backUp()));
-        app.cluster().partitions().stream()
-                .filter(partition -> outputs.contains(partition.name().topic()))
-                .forEach(output -> backups.add(output.backUp()));
-        return new Cut(app.elapsedMs(), backups, Situation.in(app));
-    }
-
-    void drain(Dice dice, Surroundings surroundings) {
+    /** Drains and resumes. Some users take a savepoint in between. */
+    Optional<Backup> drain(Dice dice, Supplier<Runnable> model) {
         repeat(
                 "drain",
                 dice,
@@ -174,11 +138,13 @@ final class LiveCommands {
             disturbances.reopenTasks(dice);
             app.runFor(dice.pick(List.of(300, 300, 1_500, 5_000)));
         }
+        Optional<Backup> backup = Optional.empty();
         if (dice.oneIn(8) && choices.takes("save-drained")) {
-            save(dice, surroundings, () -> {});
+            backup = Optional.of(save(dice, model, () -> {}));
             met.accept(Situation.SAVED_WHILE_DRAINED);
         }
         resume(dice);
+        return backup;
     }
 
     private void noteReadingOfDrain() {
@@ -232,39 +198,6 @@ final class LiveCommands {
                 app.runFor(30_000);
             }
         }
-    }
-
-    /** Restores each savepoint under the same id and then under another. {@code check} runs the application to its end. */
-    void restoreEach(Runnable check) {
-        bystanders.checkEnd();
-        disturbances.cancel();
-        for (String id : List.of(app.id(), OTHER_ID)) {
-            savepoints.forEach((path, cut) -> {
-                String step = path.getFileName() + "-as-" + id;
-                if (choices.takes(step)) {
-                    try {
-                        note(step + ", cut at " + cut.timeMs);
-                        restore(Savepoint.open(path), cut, id);
-                        check.run();
-                        bystanders.checkEnd();
-                    } catch (AssertionError wrong) {
-                        throw new Violation(RESTORED, step + ": " + wrong.getMessage(), wrong);
-                    }
-                }
-            });
-        }
-    }
-
-    private void restore(Savepoint savepoint, Cut cut, String id) {
-        app.stop(false);
-        app.cluster().writeSkippedMarkers();
-        if (!id.equals(app.id())) {
-            app.rename(id);
-        }
-        app.savepoints().restore(savepoint, RestoreOptions.defaults().overwriting());
-        cut.backups.forEach(Runnable::run);
-        bystanders.writeOnce();
-        app.deploy(app.blueprint());
     }
 
     private void note(String event) {

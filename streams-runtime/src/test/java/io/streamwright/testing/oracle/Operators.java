@@ -1,210 +1,120 @@
 package io.streamwright.testing.oracle;
 
-import static org.apache.kafka.common.acl.AclOperation.ALTER;
-import static org.apache.kafka.common.acl.AclOperation.CREATE;
-import static org.apache.kafka.common.acl.AclOperation.DELETE;
-import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
-import static org.apache.kafka.common.acl.AclOperation.READ;
-import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.MapDifference;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.Violation;
+import io.streamwright.savepoint.SavepointException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 
-/**
- * The people who run the commands of a {@link History}, each with random ACLs on one cluster. They answer the questions of a
- * refusal truthfully, and repeat a command that was killed.
- */
+/** The people who run the commands of a {@link Lifetime}. They answer questions truthfully, and repeat a command that was killed. */
 final class Operators {
-    private static final String PREFIX = "app-";
-    private static final String TRIAL = "-streamwright-trial";
-    private static final Pattern MAY_WRITE = Pattern.compile("reads topic (\\S+) and (may )?also write");
-    private static final Pattern UNCERTAIN = Pattern.compile("topic (\\S+) may belong to");
+    static final String NOT_REFUSED = "no command on whole inputs is refused to a user with all ACLs";
 
-    private final SimulatedApp app;
     private final Choices choices;
+    private final Application application;
+    private final SimulatedApp app;
+    private final Set<String> noted = new HashSet<>();
+
+    /** What the running command has told its user, which counts once the command is done. Null between commands. */
+    private List<String> told;
 
     /** One invocation. */
     interface Command {
-        void run(LogProvider log, Answers answers, boolean isDryRun);
+        /** Returns the lines of its report. */
+        List<String> run(LogProvider log, Answers answers, boolean isDryRun);
     }
 
-    record Answers(Set<String> accepted, Set<String> intermediate) {}
-
-    Operators(SimulatedApp app, Choices choices) {
-        this.app = app;
+    Operators(Choices choices, Application application) {
         this.choices = choices;
+        this.application = application;
+        this.app = application.app();
     }
 
-    /** Gives a user the traits of the cluster. */
-    RestrictedLog onCluster(RestrictedLog user) {
-        Dice dice = choices.dice("cluster");
-        user.hasTopicIds = !dice.oneIn(3);
-        user.tellsOperations = !dice.oneIn(4);
-        user.deletesRecords = !dice.oneIn(4);
-        user.deletesTopics = !dice.oneIn(30);
-        boolean allowsSegments = !dice.oneIn(4);
-        user.policy = settings -> allowsSegments || !settings.containsKey("segment.bytes");
-        return user;
+    /** Returns whether each command follows its dry run, and is checked to change nothing unless it is done. */
+    static boolean areCareful(Choices choices) {
+        return choices.has(Feature.DRY_RUNS) || choices.has(Feature.ACLS);
     }
 
-    RestrictedLog draw(Dice dice) {
-        RestrictedLog user = onCluster(dice.oneIn(4) ? new RestrictedLog() : RestrictedLog.withUsualAcls("app"));
-        Set<String> known = new TreeSet<>(app.cluster().topics().names());
-        known.addAll(List.of(
-                "app" + TRIAL,
-                new ReplayTopic("app").name(),
-                DeploymentTopic.nameFor("app"),
-                LedgerTopic.of("app").topic()));
-        known.removeIf(topic -> topic.matches("app-\\d+" + TRIAL));
-        boolean isPerTopic = dice.oneIn(4);
-        user.without(topic -> !known.contains(topic) && (isPerTopic || !topic.startsWith(PREFIX)));
-        String one = dice.pick(List.copyOf(known));
-        Predicate<String> some =
-                isPerTopic || !one.startsWith(PREFIX) ? one::equals : topic -> topic.startsWith(PREFIX);
-        switch (dice.between(0, 15)) {
-            case 0, 1, 2 -> user.without(some, dice.pick(List.of(CREATE, READ, WRITE, DELETE, ALTER)));
-            case 3 -> user.without(some);
-            case 4 -> user.maxPartitions = dice.between(1, 3);
-            case 5 -> user.oldestTimestampMs = 1_000_000;
-            case 6 -> user.hasTransactionalIds = dice.oneIn(2);
-            default -> {}
+    void hear(String message) {
+        if (noted.add(message)) {
+            application.note("told: " + message);
         }
-        return user;
+        if (told == null) {
+            application.hear(message);
+        } else {
+            told.add(message);
+        }
     }
 
     /**
-     * Runs a command after its dry run, and returns whether it was done. Otherwise nothing has changed.
+     * Runs a command for the stopped application, and returns whether it was done.
      *
-     * @param whenKilled is told that the command was killed after a change, and returns whether to repeat it
+     * @param maxChanges about how many changes it makes, before any of which it may be killed
+     * @param whenKilled is told that a careful user's command was killed after a change, and returns whether to repeat it
+     * @param onSuccess changes the model, before the judge hears the command's warnings
      */
-    boolean run(RestrictedLog user, int changesBeforeKill, Command command, BooleanSupplier whenKilled) {
-        LogProvider log = user.around(app.logOfTools());
-        var answers = new Answers(new TreeSet<>(), new TreeSet<>());
-        Object before = contents();
-        Optional<RuntimeException> refusal = answering(user, answers, () -> command.run(log, answers, true));
-        assertThat(contents()).as("after a dry run").isEqualTo(before);
-        var left = new AtomicInteger(refusal.isEmpty() ? changesBeforeKill : Integer.MAX_VALUE);
-        user.beforeEachChange = () -> {
-            if (left.getAndDecrement() <= 0) {
-                throw new KilledException();
-            }
-        };
+    boolean run(
+            Step step,
+            RestrictedLog user,
+            int maxChanges,
+            Command command,
+            BooleanSupplier whenKilled,
+            Runnable onSuccess) {
+        Dice dice = choices.dice("user of " + step);
+        var answers = new Answers(
+                choices, app, user, dice.oneIn(3) && application.toleratesLosses() && !application.hasWholeInputs());
+        boolean isKilled = dice.oneIn(areCareful(choices) ? 2 : 3) && choices.takes(step + "-killed");
+        var session = new Session(user, answers, command, isKilled ? dice.between(0, maxChanges) : Integer.MAX_VALUE);
+        List<String> messages = new ArrayList<>();
+        told = messages;
+        boolean isDone;
         try {
-            Optional<RuntimeException> failure = refusalOf(() -> command.run(log, answers, false));
-            if (failure.isPresent()) {
-                assertThat(contents()).as("after %s", failure.get()).isEqualTo(before);
-            }
-            // No dry run can know an ACL about which the cluster does not tell, or the records that producers write
-            // after it.
-            if (!(failure.orElse(null) instanceof AuthorizationException)
-                    && !MAY_WRITE.matcher(failure.toString()).find()) {
-                assertThat(failure.isPresent())
-                        .as("the dry run's %s agrees with %s", refusal, failure)
-                        .isEqualTo(refusal.isPresent());
-            }
-            return failure.isEmpty();
-        } catch (KilledException killed) {
-            left.set(Integer.MAX_VALUE);
-            app.cluster().timeline().note("  killed");
-            if (contents().equals(before) || !whenKilled.getAsBoolean()) {
-                return false;
-            }
-            finish(user, answers, command);
-            return true;
+            isDone = areCareful(choices) ? session.runAfterDryRun(whenKilled) : session.runAtOnce();
+        } finally {
+            told = null;
         }
-    }
-
-    /** The first attempt has shown the ACLs of the topics that it deleted. */
-    void finish(RestrictedLog user, Answers answers, Command command) {
-        answers.accepted.add(Question.UNCHECKED.answer());
-        assertThat(answering(user, answers, () -> command.run(user.around(app.logOfTools()), answers, false)))
-                .as("the same user can finish or go back")
-                .isEmpty();
-    }
-
-    private Optional<RuntimeException> answering(RestrictedLog user, Answers answers, Runnable attempt) {
-        Optional<RuntimeException> refusal = refusalOf(attempt);
-        return refusal.isPresent() && answer(refusal.get().getMessage(), user, answers)
-                ? answering(user, answers, attempt)
-                : refusal;
-    }
-
-    private boolean answer(String refusal, RestrictedLog user, Answers answers) {
-        String before = answers.toString();
-        MAY_WRITE.matcher(refusal).results().map(found -> found.group(1)).forEach(topic -> {
-            if (topic.equals(Accounts.MID)) {
-                answers.intermediate.add(topic);
-            } else {
-                answers.accepted.add("reread:" + topic);
-            }
-        });
-        UNCERTAIN
-                .matcher(refusal)
-                .results()
-                .forEach(found -> answers.accepted.add(Question.OWN_TOPIC.answerFor(found.group(1))));
-        if (refusal.contains(Question.HIDDEN_GROUPS.answer())) {
-            answers.accepted.add(Question.HIDDEN_GROUPS.answer());
+        if (isDone) {
+            onSuccess.run();
+            messages.forEach(this::hear);
+            answers.losses().forEach(question -> hear("the user accepts: " + question));
         }
-        if (refusal.contains("If this user sees all of its topics")
-                && !refusal.contains("a later replay")
-                && seesAll(user)) {
-            answers.accepted.add(Question.HIDDEN_TOPICS.answer());
-        }
-        return !answers.toString().equals(before);
+        return isDone;
     }
 
-    boolean seesAll(RestrictedLog user) {
-        return Sets.union(
-                        app.cluster().topics().names(),
-                        Set.of(
-                                DeploymentTopic.nameFor("app"),
-                                LedgerTopic.of("app").topic()))
-                .stream()
-                .allMatch(topic -> user.allows(topic, DESCRIBE));
-    }
-
-    private Optional<RuntimeException> refusalOf(Runnable attempt) {
-        try {
-            attempt.run();
-            return Optional.empty();
-        } catch (KafkaException | IllegalArgumentException refusal) {
-            app.cluster().timeline().note("  " + refusal);
-            return Optional.of(refusal);
-        }
+    /** Runs a command that undoes a killed one. */
+    void undo(RestrictedLog user, Command command) {
+        new Session(user, new Answers(choices, app, user, false), command, Integer.MAX_VALUE).finish();
     }
 
     /** Leaves out the records of producers, scratch topics, and a ledger or deployment topic that is still empty. */
     private Map<String, Object> contents() {
         LogTopics topics = app.cluster().topics();
         Map<String, Object> contents = new TreeMap<>();
-        topics.lastCommittedOffsets("app")
+        topics.lastCommittedOffsets(app.id())
                 .forEach((partition, offset) -> contents.put("offset of " + partition, offset));
         for (Partition partition : app.cluster().partitions()) {
             String topic = partition.name().topic();
-            int records = topic.startsWith(PREFIX)
-                            || List.of(Accounts.INPUT, Accounts.MID, Catalog.PRICES, Catalog.ORDERS)
-                                    .contains(topic)
+            int records = topic.startsWith(app.id() + "-") || topic.equals(Accounts.MID)
                     ? partition.committed(0, partition.endOffset()).size()
                     : 0;
             if (records > 0 || !topic.contains("-streamwright-")) {
@@ -214,7 +124,128 @@ final class Operators {
         return contents;
     }
 
-    private static final class KilledException extends RuntimeException {
-        private static final long serialVersionUID = 1;
+    /** One user's attempts at one command. */
+    private final class Session {
+        private final RestrictedLog user;
+        private final Answers answers;
+        private final Command command;
+        private int changesBeforeKill;
+
+        Session(RestrictedLog user, Answers answers, Command command, int changesBeforeKill) {
+            this.user = user;
+            this.answers = answers;
+            this.command = command;
+            this.changesBeforeKill = changesBeforeKill;
+        }
+
+        boolean runAtOnce() {
+            exposeToKill();
+            try {
+                return isDone(answering(false));
+            } catch (CommandProcess.KilledException killed) {
+                noteKill();
+                return isDone(answering(false));
+            }
+        }
+
+        boolean runAfterDryRun(BooleanSupplier whenKilled) {
+            application.awaitTransactions();
+            Map<String, Object> before = contents();
+            Optional<RuntimeException> refusal = answering(true);
+            requireUnchanged(before, "a dry run");
+            told.clear();
+            if (refusal.isEmpty()) {
+                exposeToKill();
+            }
+            try {
+                Optional<RuntimeException> failure = attempt(false);
+                failure.ifPresent(cause -> requireUnchanged(before, cause));
+                // No dry run can know an ACL about which the cluster does not tell, or the later records of producers.
+                if (!(failure.orElse(null) instanceof AuthorizationException)
+                        && !Answers.dependsOnProducers(failure.toString())) {
+                    assertThat(failure.isPresent())
+                            .as("the dry run's %s agrees with %s", refusal, failure)
+                            .isEqualTo(refusal.isPresent());
+                }
+                return isDone(failure);
+            } catch (CommandProcess.KilledException killed) {
+                noteKill();
+                boolean givesUp = !hasChangedState(before) ? choices.has(Feature.ACLS) : !whenKilled.getAsBoolean();
+                if (!givesUp) {
+                    finish();
+                }
+                return !givesUp;
+            }
+        }
+
+        /** A restore notes the keys to correct first, which leaves the application as it was. */
+        private boolean hasChangedState(Map<String, Object> before) {
+            return Sets.symmetricDifference(before.entrySet(), contents().entrySet()).stream()
+                    .anyMatch(changed -> !changed.getKey().contains("-streamwright-corrections"));
+        }
+
+        private void requireUnchanged(Map<String, Object> before, Object cause) {
+            MapDifference<String, Object> difference = Maps.difference(before, contents());
+            assertThat(difference.areEqual())
+                    .as("after %s: %s", cause, difference)
+                    .isTrue();
+        }
+
+        private void exposeToKill() {
+            user.beforeEachChange = () -> {
+                if (changesBeforeKill-- <= 0) {
+                    throw new CommandProcess.KilledException();
+                }
+            };
+        }
+
+        private void noteKill() {
+            application.note("the command is killed");
+            user.beforeEachChange = () -> {};
+        }
+
+        /** The first attempt has shown the ACLs of the topics that it deleted. */
+        void finish() {
+            answers.accepted.add(Question.UNCHECKED.answer());
+            assertThat(answering(false))
+                    .as("the same user can finish or go back")
+                    .isEmpty();
+        }
+
+        private boolean isDone(Optional<RuntimeException> refusal) {
+            if (refusal.isPresent() && Rescales.asksToRun(refusal.get())) {
+                throw refusal.get();
+            }
+            if (refusal.isPresent() && application.hasWholeInputs() && !choices.has(Feature.ACLS)) {
+                throw new Violation(NOT_REFUSED, refusal.get().getMessage(), refusal.get());
+            }
+            return refusal.isEmpty();
+        }
+
+        private Optional<RuntimeException> answering(boolean isDryRun) {
+            Optional<RuntimeException> refusal = attempt(isDryRun);
+            return refusal.isPresent() && answers.addFor(refusal.get().getMessage()) ? answering(isDryRun) : refusal;
+        }
+
+        private Optional<RuntimeException> attempt(boolean isDryRun) {
+            try {
+                command.run(user.around(app.logOfTools()), answers, isDryRun).forEach(Operators.this::hear);
+                return Optional.empty();
+            } catch (KafkaException | IllegalArgumentException refusal) {
+                long heldMs = app.cluster().purgesHeldUntilMs() - app.elapsedMs();
+                if (heldMs > 0 && Throwables.getRootCause(refusal) instanceof TimeoutException) {
+                    application.note("the command has timed out, and is repeated");
+                    app.runFor(heldMs);
+                    return attempt(isDryRun);
+                }
+                if (refusal instanceof KafkaException
+                        && !(refusal instanceof SavepointException)
+                        && !choices.has(Feature.ACLS)) {
+                    throw refusal;
+                }
+                application.note(refusal);
+                return Optional.of(refusal);
+            }
+        }
     }
 }

@@ -26,6 +26,8 @@ final class PlantedDefectTest {
     /** A change of the engine's timing can make a seed miss its defect. The test then takes longer, and prints another. */
     private static final int MAX_SEEDS = 100;
 
+    private static final String REPLAYS = "LIFETIME,STREAMS,ACCOUNTS,SKIPS";
+
     /**
      * A defect, and how it is found.
      *
@@ -35,6 +37,9 @@ final class PlantedDefectTest {
     record Case(Defect defect, String property, String needs, long seed) {
         Set<Feature> allowed() {
             Set<Feature> needed = Feature.parse(needs);
+            if (needed.contains(Feature.STREAMS)) {
+                return needed;
+            }
             return needed.contains(Feature.LIFETIME)
                     ? Feature.ofPlainDeployments()
                     : Sets.union(Feature.withoutComparisons(), needed);
@@ -60,15 +65,15 @@ final class PlantedDefectTest {
                 new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 8),
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
-                new Case(Defect.NO_SECOND_READING, LiveCommands.RESTORED, "LIVE_COMMANDS", 8),
+                new Case(Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 19),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
                 new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
-                new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 4),
-                new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
-                new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4),
+                new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, REPLAYS, 11),
+                new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, REPLAYS, 60),
+                new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, REPLAYS, 60),
                 new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, Judge.STORES, "LIFETIME,SEVERAL_INSTANCES", 6),
-                new Case(Defect.START_OVERLOOKS_A_DRAIN, DrainAudit.HOLDS, "LIVE_COMMANDS", 0),
-                new Case(Defect.START_LOSES_ITS_PLACE_IN_THE_HISTORY, History.RESULTS, "HISTORY", 0));
+                new Case(Defect.START_OVERLOOKS_A_DRAIN, DrainAudit.HOLDS, "LIFETIME,STREAMS,DRAINS", 10),
+                new Case(Defect.START_LOSES_ITS_PLACE_IN_THE_HISTORY, Lifetime.RESULTS, REPLAYS + ",RESTORES", 11));
     }
 
     @ParameterizedTest(name = "{0}")

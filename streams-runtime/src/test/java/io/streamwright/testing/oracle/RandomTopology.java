@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -28,6 +30,8 @@ import org.apache.kafka.common.serialization.Serdes;
 final class RandomTopology {
     /** The input of a pipeline that has nothing to do with the others. */
     static final String UNRELATED = "unrelated";
+
+    private static final int CHAIN_LENGTH = 3;
 
     private final Choices choices;
     private final List<String> sources;
@@ -44,40 +48,81 @@ final class RandomTopology {
     /** Null without a global table. */
     private GlobalRows globals;
 
-    /** Null without a history. */
+    /** Null without {@link Feature#ACCOUNTS}. */
     private Accounts accounts;
 
     /** Null unless a switch corrects tables. */
     private MendedSums sums;
 
     RandomTopology(Choices choices) {
-        this(choices, failures -> new Registry(choices, failures), false);
+        this(choices, failures -> new Registry(choices, failures), new Service(), false, Map.of());
     }
 
-    private RandomTopology(Choices choices, Function<FailingRecords, Registry> registry, boolean isMended) {
+    private RandomTopology(
+            Choices choices,
+            Function<FailingRecords, Registry> registry,
+            Service service,
+            boolean isMended,
+            Map<Integer, Integer> filtersByLink) {
         this.choices = choices;
         sources = Stream.concat(Workload.STREAMS.stream(), Workload.TABLES.stream())
-                .filter(topic -> topic.equals(Workload.STREAMS.get(0)) || choices.takes(topic))
+                .filter(topic ->
+                        topic.equals(Workload.STREAMS.get(0)) || (!choices.has(Feature.CHAIN) && choices.takes(topic)))
                 .toList();
         workload = Workload.draw(choices, sources);
-        draft = new Draft(choices, workload, new Service(), registry);
+        draft = new Draft(choices, workload, service, registry);
         streams = new RandomStreams(draft);
         tables = new RandomTables(
                 draft,
                 streams,
                 WindowShape.draw(choices.dice("windows"), draft.registry().before(UserCode.sums())));
-        generate();
+        if (choices.has(Feature.CHAIN)) {
+            generateChain(filtersByLink);
+        } else {
+            generate();
+        }
         if (choices.has(Feature.SWITCH) && choices.dice("corrects").oneIn(2)) {
             boolean hasBug = !isMended && !SwitchedRun.startsFromSavepoint(choices);
             draft.step("mend", () -> sums = new MendedSums(draft, streams.pickRecent(), hasBug));
         }
-        if (choices.has(Feature.HISTORY)) {
+        if (choices.has(Feature.ACCOUNTS)) {
             draft.always("accounts", () -> accounts = new Accounts(draft, settings));
         }
         chooseSettings(choices.dice("settings"));
         draft.failures().finish(settings);
         draft.registry().addTo(settings);
         topology = draft.builder().build(settings);
+    }
+
+    /** Most seeds save time by having few operators of each kind. */
+    static Choices mostlySmall(Choices all) {
+        if (all.dice("operators").oneIn(20)) {
+            return all;
+        }
+        Set<Feature> costly = Set.of(Feature.SKEW, Feature.WRONG_CLOCK, Feature.SNAPSHOTS);
+        return all.without(Sets.filter(
+                        costly, feature -> !all.dice("keep " + feature).oneIn(3)))
+                .withoutSteps(step -> step.matches("(s|a|p|fa|timer)[1-9]|t[3-9]")
+                        || (step.matches("join|nested|finals|global|shift|early|expire|gated|s0")
+                                && all.dice("omit " + step).oneIn(2)));
+    }
+
+    private void generateChain(Map<Integer, Integer> filtersByLink) {
+        settings.put(StreamsConfig.STRICT_CONFIG, "true"); // the replacement jars would only warn of unread records
+        if (Bystanders.areNeeded(choices)) {
+            Bystanders.addTo(draft.builder());
+        }
+        draft.always(sources.get(0), () -> streams.addSource(sources.get(0)));
+        for (int link = 0; link < CHAIN_LENGTH; link++) {
+            if (choices.takes("link" + link)) {
+                for (int added = 0; added < filtersByLink.getOrDefault(link, 0); added++) {
+                    draft.always("added" + added, () -> streams.pass(streams.last()));
+                }
+                draft.always("link" + link, () -> streams.hold(streams.last()));
+                draft.addDelay();
+            }
+        }
+        draft.write(streams.last().name(), streams.last().stream());
     }
 
     private void generate() {
@@ -201,7 +246,7 @@ final class RandomTopology {
     private void chooseSettings(Dice dice) {
         String optimization = dice.pick(List.of("all", "none"));
         // A rescale gives a table a changelog instead of its source topic, and thus gives its keys another id.
-        boolean changesIds = choices.has(Feature.SCHEMA_IDS) && choices.has(Feature.RESCALE);
+        boolean changesIds = choices.has(Feature.SCHEMA_IDS) && choices.has(Feature.RESCALES);
         settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, changesIds ? "none" : optimization);
         settings.put(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, choices.has(Feature.COMBINING));
         settings.put(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, choices.has(Feature.OBJECTS));
@@ -229,13 +274,23 @@ final class RandomTopology {
         return copy;
     }
 
-    Accounts accounts() {
-        return accounts;
+    Optional<Accounts> accounts() {
+        return Optional.ofNullable(accounts);
+    }
+
+    /** Returns a version of a {@link Feature#CHAIN} with further operators, which renumber the generated names. */
+    RandomTopology renumbered(Dice dice) {
+        return new RandomTopology(
+                choices,
+                any -> registry(),
+                service(),
+                false,
+                Map.of(dice.between(0, CHAIN_LENGTH - 1), dice.between(0, 2)));
     }
 
     /** Returns the next version, whose {@link #sums} have no bug. It has the same registry, and a service of its own. */
     RandomTopology mended() {
-        return new RandomTopology(choices, any -> registry(), true);
+        return new RandomTopology(choices, any -> registry(), new Service(), true, Map.of());
     }
 
     Optional<MendedSums> sums() {
@@ -320,7 +375,7 @@ final class RandomTopology {
     }
 
     void compareResults(List<TestRecord<String, Long>> output, Predicate<Lineage> isComplete) {
-        for (RandomStreams.Node node : streams.nodes()) {
+        for (RandomStreams.Node node : writtenStreams()) {
             if (isComplete.test(node.lineage())) {
                 assertSame(node.name(), eventsOf(node.name(), output), node.expected());
             }
@@ -338,6 +393,27 @@ final class RandomTopology {
                         .doesNotHaveDuplicates();
             }
         }
+    }
+
+    private List<RandomStreams.Node> writtenStreams() {
+        return choices.has(Feature.CHAIN) ? List.of(streams.last()) : streams.nodes();
+    }
+
+    /** Describes an event in a part of the output that the batch computation does not have. */
+    Optional<String> findUnexpected(List<TestRecord<String, Long>> part) {
+        return writtenStreams().stream()
+                .flatMap(node -> eventsOf(node.name(), part).stream()
+                        .filter(event -> !node.expected().contains(event))
+                        .map(event -> node.name() + " has " + event))
+                .findFirst();
+    }
+
+    /** Returns whether a key of the output is that of a table. */
+    boolean isRow(String key) {
+        return Stream.concat(
+                        streams.nodes().stream().map(RandomStreams.Node::name),
+                        probes.stream().map(Probe::name))
+                .noneMatch(node -> key.startsWith(node + " "));
     }
 
     void checkProbes(List<TestRecord<String, Long>> output) {

@@ -53,7 +53,8 @@ final class Registry {
         Style drawn = choices.dice("ids").pick(List.of(Style.BY_TOPIC, Style.FIRST_ID, Style.IN_HEADER));
         // A shadow has serdes of its own. If they met another topic first, it would rightly refuse the keys of its
         // savepoint.
-        boolean getsOtherSerdes = choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices);
+        boolean getsOtherSerdes =
+                choices.has(Feature.CHAIN) || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
         this.style = getsOtherSerdes && drawn == Style.FIRST_ID ? Style.BY_TOPIC : drawn;
     }
 
@@ -138,9 +139,7 @@ final class Registry {
 
         /** A schema has the same id under each application id. */
         private static String subjectOf(String topic) {
-            return topic.startsWith(LiveCommands.OTHER_ID) || topic.startsWith(SwitchedRun.SHADOW_ID)
-                    ? "app" + topic.substring(topic.indexOf('-'))
-                    : topic;
+            return ApplicationIds.replacePrefix(topic, ApplicationIds.FIRST + "-");
         }
 
         private boolean hasIds(String topic) {

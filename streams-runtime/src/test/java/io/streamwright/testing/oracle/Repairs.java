@@ -1,8 +1,16 @@
 package io.streamwright.testing.oracle;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.common.collect.Iterables;
+import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.Question;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.replay.SimulatedReplay;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -12,181 +20,202 @@ import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
-import io.streamwright.savepoint.SavepointException;
 import io.streamwright.savepoint.Savepoints;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Runs the commands that replace the state of a stopped {@link TableApplication}. Some are killed, and then repeated. */
+/** Has the {@link Operators} run the commands that save, replace or repair the state of an {@link Application}. */
 final class Repairs {
-    static final String NOT_REFUSED = "no restore or reset on whole inputs is refused";
-
-    private static final String FROM_EARLIEST = "--to-earliest";
-    private static final Pattern QUESTION = Pattern.compile("(?<=--accept )[\\w:-]+|" + FROM_EARLIEST);
-    private static final Pattern BY_KEY = Pattern.compile("(?<=--by-key )[\\w-]+");
-    private static final Pattern EXPIRED = Pattern.compile("input topic \\S+ no longer has the saved offsets");
+    private static final int CHANGES_OF_A_RESTORE = 30;
+    private static final int CHANGES_OF_A_REPLAY = 3;
 
     private final Choices choices;
-    private final TableApplication tables;
+    private final Application application;
     private final SimulatedApp app;
+    private final Operators operators;
     private final Path directory;
     private final Runnable toEmptyState;
     private final List<Saved> savepoints = new ArrayList<>();
 
-    /** A savepoint, with the action that takes the model back to it. */
-    private record Saved(String step, Savepoint savepoint, Runnable model) {}
-
-    private interface Command {
-        /** Returns the lines of its report. */
-        List<String> run(LogProvider log, Set<String> answers);
-    }
+    /** A savepoint, with the action that takes the model back to it, and whether its user saw all topics. */
+    private record Saved(String step, Savepoint savepoint, Runnable model, boolean isWhole) {}
 
     /** Takes an application that has not started. */
-    Repairs(Choices choices, TableApplication tables, Path directory) {
+    Repairs(Choices choices, Application application, Operators operators, Path directory) {
         this.choices = choices;
-        this.tables = tables;
-        this.app = tables.app;
+        this.application = application;
+        this.app = application.app();
+        this.operators = operators;
         this.directory = directory;
-        this.toEmptyState = tables.backUp();
+        this.toEmptyState = application.backUp();
     }
 
     boolean hasSavepoint() {
         return !savepoints.isEmpty();
     }
 
-    void keep(String step, Savepoint savepoint, Runnable model) {
-        savepoints.add(new Saved(step, savepoint, model));
+    void keep(Step step, LiveCommands.Backup backup) {
+        savepoints.add(new Saved(step.name(), backup.savepoint(), backup.model(), true));
     }
 
-    Savepoint save(String step) {
-        Savepoint saved = app.savepoints().create(directory.resolve(step));
-        keep(step, saved, tables.backUp());
-        return saved;
+    boolean save(Step step) {
+        RestrictedLog user = Users.draw(choices, app, step);
+        Path target = directory.resolve(step.name());
+        try {
+            Savepoint saved = tool(user.around(app.logOfTools())).create(target);
+            savepoints.add(new Saved(step.name(), saved, application.backUp(), Users.seesAll(app, user)));
+            return true;
+        } catch (AuthorizationException refusal) {
+            assertThat(choices.has(Feature.ACLS))
+                    .as("the user lacks an ACL: %s", refusal)
+                    .isTrue();
+            assertThat(target).as("after %s", refusal).doesNotExist();
+            return false;
+        }
     }
 
-    boolean restoreAny(String step, Dice dice) {
-        return restore(step, dice.pickByName(savepoints, Saved::step));
+    boolean restoreAny(Step step) {
+        return restore(step, step.dice().pickByName(savepoints, Saved::step));
     }
 
     /** The former id is given up first, so it takes a savepoint of the present state. */
-    boolean move(String step) {
+    boolean move(Step step) {
         save(step);
-        app.rename(LiveCommands.OTHER_ID);
+        app.rename(ApplicationIds.afterMove(step));
         if (!restore(step, Iterables.getLast(savepoints))) {
-            throw new Violation(NOT_REFUSED, "a new savepoint is refused under another id");
+            throw new Violation(Operators.NOT_REFUSED, "a new savepoint is refused under another id");
         }
         return true;
     }
 
-    boolean edit(String step) {
-        Savepoint saved = save(step);
-        Runnable unedited = tables.bases.backUp();
-        try (SavepointEdit edit =
-                saved.edit(directory.resolve(step + "-edited")).forwarding(true)) {
-            for (View view : tables.code().views()) {
-                String name = step + "-edit-" + view.name();
-                if (view.inputs().isEmpty() && choices.takes(name)) {
-                    tables.bases.edit(view, saved, edit, choices.dice(name));
-                }
-            }
-            keep(step + "-edited", edit.commit(), tables.backUp());
+    boolean edit(Step step) {
+        if (!save(step)) {
+            return false;
         }
-        unedited.run();
+        Saved saved = Iterables.getLast(savepoints);
+        try (SavepointEdit edit = saved.savepoint.edit(directory.resolve(step + "-edited"))) {
+            application.edit(step, saved.savepoint, edit);
+            savepoints.add(new Saved(step + "-edited", edit.commit(), application.backUp(), saved.isWhole));
+        }
+        saved.model.run();
         return restore(step, Iterables.getLast(savepoints));
     }
 
-    private boolean restore(String step, Saved saved) {
-        tables.note("restore of " + saved.step);
-        return run(step, saved.model, (log, answers) -> {
-            RestoreOptions options = RestoreOptions.defaults().overwriting();
-            for (String answer : answers) {
-                options = answer.equals(FROM_EARLIEST)
-                        ? options.startingAt(StartingPoint.earliest())
-                        : options.accepting(answer);
-            }
-            return Savepoints.of(app.settingsOfTools(), log).restore(saved.savepoint, options);
-        });
+    private boolean restore(Step step, Saved saved) {
+        application.note("restore of " + saved.step);
+        return replaceState(step, saved.model, restoring(saved.savepoint, saved.isWhole));
     }
 
-    boolean reset(String step) {
-        return run(step, toEmptyState, (log, answers) -> {
-            ApplicationReset reset =
-                    ApplicationReset.of(app.settingsOfTools()).readingAllInputs(StartingPoint.earliest());
-            for (String answer : answers) {
+    private Operators.Command restoring(Savepoint savepoint, boolean isWhole) {
+        return (log, answers, isDryRun) -> {
+            RestoreOptions options =
+                    RestoreOptions.defaults().overwriting().withIntermediateTopics(answers.intermediate);
+            for (String answer : answers.accepted) {
+                if (answer.equals(Answers.FROM_EARLIEST)) {
+                    options = options.startingAt(StartingPoint.earliest());
+                } else if (isWhole || !answer.equals(Question.HIDDEN_TOPICS.answer())) {
+                    options = options.accepting(answer);
+                }
+            }
+            return tool(log).restore(savepoint, isDryRun ? options.dryRun() : options);
+        };
+    }
+
+    boolean reset(Step step) {
+        return replaceState(step, toEmptyState, (log, answers, isDryRun) -> {
+            ApplicationReset reset = ApplicationReset.of(app.settingsOfTools())
+                    .readingAllInputs(StartingPoint.earliest())
+                    .withIntermediateTopics(answers.intermediate);
+            for (String answer : answers.accepted) {
                 reset = reset.accepting(answer);
             }
-            return DisturbedReset.run(reset, app.settingsOfTools(), log, false).keptLines();
+            return DisturbedReset.run(reset, app.settingsOfTools(), log, isDryRun)
+                    .keptLines();
         });
     }
 
-    /** Adds a partition to the inputs of an application that has read them all. */
-    boolean rescale(String step) {
-        int count = tables.bases.partitions() + 1;
-        List<String> topics = new ArrayList<>(tables.bases.topics());
-        Lookups.tablesOf(tables.code(), choices).forEach(view -> topics.add(Lookups.inputOf(view)));
-        return run(step, () -> tables.bases.grownTo(count), (log, answers) -> {
-            Rescaling rescaling = Rescaling.to(count).onlyTopics(topics);
-            for (String answer : answers) {
-                rescaling = app.blueprint().stores().containsKey(answer)
-                        ? rescaling.byKey(answer)
-                        : rescaling.accepting(answer);
-            }
-            return Savepoints.of(app.settingsOfTools(), log).rescale(rescaling, directory.resolve(step));
-        });
+    private boolean replaceState(Step step, Runnable model, Operators.Command command) {
+        return operators.run(
+                step, Users.draw(choices, app, step), CHANGES_OF_A_RESTORE, command, this::refusesToStart, model);
     }
 
-    /** Returns whether a command was done. Most users give up at a question, and their results must stay right. */
-    private boolean run(String step, Runnable onSuccess, Command command) {
-        Dice dice = choices.dice("user of " + step);
-        boolean accepts = dice.oneIn(3);
-        var user = new RestrictedLog();
-        if (dice.oneIn(3) && choices.takes(step + "-killed")) {
-            var changesLeft = new AtomicInteger(dice.between(0, 30));
-            user.beforeEachChange = () -> {
-                if (changesLeft.getAndDecrement() <= 0) {
-                    throw new CommandProcess.KilledException();
-                }
-            };
-        }
-        Set<String> answers = new TreeSet<>();
-        List<String> questions = new ArrayList<>();
-        while (true) {
-            try {
-                command.run(user.around(app.logOfTools()), answers).forEach(tables.judge::hear);
-                questions.forEach(question -> tables.judge.hear("the user accepts: " + question));
-                onSuccess.run();
-                return true;
-            } catch (CommandProcess.KilledException killed) {
-                tables.note("the command is killed");
-                user = new RestrictedLog();
-            } catch (SavepointException | IllegalArgumentException refusal) {
-                tables.note(refusal);
-                if (answers.addAll(matches(BY_KEY, refusal))) {
-                    continue; // true of each store, so it excuses nothing
-                }
-                if (tables.bases.isWhole()) {
-                    throw new Violation(NOT_REFUSED, refusal.getMessage(), refusal);
-                }
-                List<String> asked = matches(QUESTION, refusal);
-                if (!accepts || !answers.addAll(asked)) {
-                    return false;
-                }
-                questions.addAll(asked);
-                questions.addAll(matches(EXPIRED, refusal));
-            }
-        }
+    /** A start checks the partitions of the internal topics before the mark, so either may be the reason. */
+    private boolean refusesToStart() {
+        assertThatThrownBy(() -> app.deploy(app.blueprint()), "a start after an unfinished command")
+                .isInstanceOf(StreamsException.class);
+        return true;
     }
 
-    private static List<String> matches(Pattern pattern, RuntimeException refusal) {
-        return pattern.matcher(refusal.getMessage())
-                .results()
-                .map(MatchResult::group)
-                .toList();
+    /** Some users undo a killed rescale, which is possible until an input has grown. */
+    boolean rescale(Step step, Rescaling wanted) {
+        Path target = directory.resolve(step + "-at-" + app.elapsedMs());
+        Operators.Command command = (log, answers, isDryRun) -> {
+            Rescaling rescaling = wanted;
+            for (String store : answers.byKey) {
+                rescaling = choices.has(Feature.SCHEMA_IDS)
+                        ? rescaling.byKey(store, Registry::withoutId)
+                        : rescaling.byKey(store);
+            }
+            for (String answer : answers.accepted) {
+                rescaling = rescaling.accepting(answer);
+            }
+            return isDryRun
+                    ? tool(log).planRescale(rescaling, target)
+                    : tool(log).rescale(rescaling, target);
+        };
+        RestrictedLog user = Users.draw(choices, app, step);
+        long partitions = countOuterPartitions();
+        BooleanSupplier whenKilled = () -> {
+            boolean undoes = refusesToStart() && step.dice().oneIn(2) && countOuterPartitions() == partitions;
+            if (undoes) {
+                operators.undo(user, restoring(Savepoint.open(target.resolve(app.id() + "-before-rescale-1")), true));
+            }
+            return !undoes;
+        };
+        return operators.run(step, user, CHANGES_OF_A_RESTORE, command, whenKilled, () -> {});
+    }
+
+    private long countOuterPartitions() {
+        return app.cluster().partitions().stream()
+                .filter(partition -> !partition.name().topic().startsWith(app.id() + "-"))
+                .count();
+    }
+
+    private Savepoints tool(LogProvider log) {
+        return Savepoints.of(app.settingsOfTools(), log);
+    }
+
+    /** Most careful users stop the application first. */
+    boolean replay(Step step) {
+        if (!Operators.areCareful(choices) || step.dice().oneIn(3)) {
+            return replay();
+        }
+        application.stop(step.dice().oneIn(3));
+        RestrictedLog user = Users.draw(choices, app, step);
+        user.oldestTimestampMs = 0; // a replay writes each record whole or not at all, and tries none beforehand
+        Operators.Command command = (log, answers, isDryRun) -> {
+            DeadLetterQueue queue = deadLetters(log);
+            application.note(
+                    "replayed: " + (isDryRun ? queue.countReplayable(any -> true) : queue.replay(any -> true)));
+            return List.of();
+        };
+        return operators.run(step, user, CHANGES_OF_A_REPLAY, command, () -> true, () -> {});
+    }
+
+    /** Replays all dead letters, with all ACLs and without a fault. */
+    boolean replay() {
+        app.cluster().network().dropFaults();
+        application.awaitTransactions();
+        application.note("replayed: " + deadLetters(app.logOfTools()).replay(any -> true));
+        return true;
+    }
+
+    private DeadLetterQueue deadLetters(LogProvider log) {
+        DeadLetterQueue queue = SimulatedReplay.of(new StreamsConfig(app.settingsOfTools()), log, operators::hear);
+        // Of failing records only the totals of a stream are compared, to which no table's row matters.
+        return choices.has(Feature.FAILING_RECORDS) ? queue.accepting(Question.UNORDERED_ROWS.answer()) : queue;
     }
 }

@@ -3,10 +3,6 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.Inventory;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Rescaling;
@@ -14,23 +10,18 @@ import io.streamwright.savepoint.SavepointException;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.StoreNode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Rescales a simulated application, and changes its topology as the refusals tell a user to. */
+/** Gives a {@link StreamApplication} more partitions, and changes its topology as the refusals tell a user to. */
 final class Rescales {
     private static final int MAX_STOPS = 20;
     private static final long RUN_MS = 5_000;
@@ -38,121 +29,105 @@ final class Rescales {
     /** The results of closed windows can take several transactions, which go on when the lag is already 0. */
     private static final String ASKS_TO_RUN = "Run the application until it is idle";
 
-    private static final Pattern ASKS_FOR_KEYS = Pattern.compile("store (\\S+) .*Rescaling\\.byKey");
-
+    private final Choices choices;
+    private final Application application;
     private final SimulatedApp app;
-    private final Path directory;
-    private final Blueprint original;
+    /** The input before and after each possible rescale. */
+    private final List<Workload> workloads;
 
+    private int done;
     /** The repartition topics that the generator has given the size of the inputs, so that they can be joined with those. */
-    private final Set<String> sized;
+    private Set<String> sized = Set.of();
 
-    private Blueprint blueprint;
-
-    Rescales(SimulatedApp app, RandomTopology generated, Path directory) {
-        this.app = app;
-        this.directory = directory;
-        this.original = app.blueprint();
-        this.blueprint = original;
-        this.sized = Maps.filterValues(
-                        original.repartitionTopics(),
-                        topic -> topic.partitions().orElse(0)
-                                == generated.workload().partitions())
-                .keySet();
+    Rescales(Choices choices, Application application, Workload first) {
+        this.choices = choices;
+        this.application = application;
+        this.app = application.app();
+        int count = first.partitions() + choices.dice("rescale").between(1, 3);
+        workloads = first.isSkewed() || choices.has(Feature.SCHEMA_IDS)
+                ? List.of(first, first.withPartitions(2 * first.partitions()))
+                : List.of(first, first.withPartitions(count), first.withPartitions(count + 1));
     }
 
-    void deploy() {
-        app.deploy(blueprint);
+    static boolean asksToRun(RuntimeException refusal) {
+        return refusal.getMessage().endsWith(ASKS_TO_RUN);
     }
 
-    List<String> stopAndRescale(int count, boolean crashes) throws IOException {
-        Blueprint before = blueprint;
+    List<Workload> workloads() {
+        return workloads;
+    }
+
+    int partitions() {
+        return workloads.get(done).partitions();
+    }
+
+    boolean canGrow() {
+        return done + 1 < workloads.size();
+    }
+
+    boolean hasGrown() {
+        return done > 0;
+    }
+
+    /** Takes a running application whose producers have stopped, and returns whether the command was done. */
+    boolean grow(Dice dice, Predicate<Rescaling> command) {
+        boolean crashes = dice.oneIn(2);
         for (int stops = 1; ; stops++) {
             stopAtLagZero(crashes);
             try {
-                return rescaleTo(count);
+                return growTo(workloads.get(done + 1).partitions(), command);
             } catch (SavepointException refusal) {
-                if (!refusal.getMessage().endsWith(ASKS_TO_RUN) || stops == MAX_STOPS) {
+                if (!asksToRun(refusal) || stops == MAX_STOPS) {
                     throw refusal;
                 }
             }
-            blueprint = before;
-            deploy();
+            application.startIfStopped();
             app.runFor(RUN_MS);
         }
     }
 
-    private List<String> rescaleTo(int count) throws IOException {
-        // The tool cannot know an input that has no offsets, if the application has no deployment record.
-        Set<String> known = Inventory.topicsOf(app.committedOffsets().keySet());
-        Predicate<String> isKnown = topic -> known.contains(topic) || topic.startsWith(id() + "-");
-        growing().stream()
-                .filter(isKnown.negate())
-                .forEach(topic -> app.cluster().topics().growTo(topic, count));
-        Rescaling rescaling = rescaling(count, isKnown);
-        follow(count);
-        return rescale(rescaling, new HashSet<>());
-    }
-
-    /** Converts the keys of only those stores for which a refusal asks, so that a missing refusal gives wrong results. */
-    private List<String> rescale(Rescaling rescaling, Set<String> converted) throws IOException {
-        String store;
-        try {
-            return app.savepoints().rescale(rescaling, Files.createDirectories(directory));
-        } catch (SavepointException refusal) {
-            Matcher asking = ASKS_FOR_KEYS.matcher(refusal.getMessage());
-            if (!asking.find() || !converted.add(asking.group(1))) {
-                throw refusal;
-            }
-            store = asking.group(1);
-        } finally {
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
-        return rescale(rescaling.byKey(store, Registry::withoutId), converted);
-    }
-
-    void stopAtLagZero(boolean crashes) {
-        for (int stops = 1; !stopsAtLagZero(crashes); stops++) {
-            assertThat(stops).as("stops with unread records").isLessThan(MAX_STOPS);
-            deploy();
-        }
-    }
-
-    private String id() {
-        return (String) app.setting(StreamsConfig.APPLICATION_ID_CONFIG);
-    }
-
-    private List<String> growing() {
-        return inputs().map(TopicPartition::topic)
-                .filter(topic -> !topic.startsWith(id() + "-") || sized.contains(topic.substring(id().length() + 1)))
-                .toList();
-    }
-
-    Rescaling rescaling(int count, Predicate<String> topics) {
-        Rescaling rescaling =
-                Rescaling.to(count).onlyTopics(growing().stream().filter(topics).toList());
-        for (StoreNode store : blueprint.stores().values()) {
+    private boolean growTo(int count, Predicate<Rescaling> command) {
+        Collection<StoreNode> stores = app.blueprint().stores().values();
+        Rescaling rescaling = Rescaling.to(count).onlyTopics(growing());
+        for (StoreNode store : stores) {
             rescaling = store.sourceAsChangelog().isPresent() ? rescaling.accepting(store.name()) : rescaling;
             // The results of these timers are repartitioned before any operator needs their keys.
             rescaling = store.name().startsWith("timers-") ? rescaling.inPlace(store.name()) : rescaling;
         }
-        return rescaling;
-    }
 
-    /** Changes the topology and the disks for the next start. */
-    void follow(int count) {
-        if (blueprint.stores().values().stream()
-                .anyMatch(store -> store.sourceAsChangelog().isPresent())) {
+        if (!command.test(rescaling)) {
+            assertThat(Operators.areCareful(choices))
+                    .as("a rescale fails only for an ACL, or is undone")
+                    .isTrue();
+            return false;
+        }
+        if (stores.stream().anyMatch(store -> store.sourceAsChangelog().isPresent())) {
             app.instances().forEach(SimulatedInstance::loseDisk);
         }
-        blueprint = withPartitions(count);
+        done++;
+        return true;
+    }
+
+    private List<String> growing() {
+        String prefix = app.id() + "-";
+
+        return inputs().map(TopicPartition::topic)
+                .filter(topic -> topic.startsWith(prefix)
+                        ? sized.contains(topic.substring(prefix.length()))
+                        : !topic.equals(Bystanders.INPUT))
+                .toList();
     }
 
     /** A call or a timer can end while the application stops. */
-    private boolean stopsAtLagZero(boolean crashes) {
-        app.runUntil("the lag is 0", this::hasReadAll);
-        app.stop(crashes);
-        return hasReadAll();
+    void stopAtLagZero(boolean crashes) {
+        int stops = 0;
+        do {
+            assertThat(stops++).as("stops with unread records").isLessThan(MAX_STOPS);
+            application.startIfStopped();
+            app.runUntil("the lag is 0", this::hasReadAll);
+            application.stop(crashes);
+            application.awaitTransactions();
+        } while (!hasReadAll());
     }
 
     private boolean hasReadAll() {
@@ -172,7 +147,17 @@ final class Rescales {
         return app.tasks().stream().flatMap(task -> task.inputs().keySet().stream());
     }
 
-    private Blueprint withPartitions(int count) {
+    /** Returns the version that starts next, for the present partitions. */
+    Blueprint adapt(Blueprint original) {
+        sized = Maps.filterValues(
+                        original.repartitionTopics(),
+                        topic ->
+                                topic.partitions().orElse(0) == workloads.get(0).partitions())
+                .keySet();
+        return hasGrown() ? withPartitions(original, partitions()) : original;
+    }
+
+    private Blueprint withPartitions(Blueprint original, int count) {
         return new Blueprint(
                 original.subTopologies(),
                 original.globals(),

@@ -46,9 +46,10 @@ final class Service {
         timeline = newTimeline;
         callingProcess = newCallingProcess;
         endpoints.values().forEach(Endpoint::clear);
+        endpoints.values().forEach(endpoint -> endpoint.everByKey.clear());
     }
 
-    /** Returns an action that forgets the keys which arrive from now on. */
+    /** Returns an action after which the requests that arrive from now on may come again under other keys. */
     Runnable backUp() {
         Map<Endpoint, Map<String, String>> keys =
                 Maps.toMap(endpoints.values(), endpoint -> Map.copyOf(endpoint.byKey));
@@ -88,6 +89,9 @@ final class Service {
         private final String name;
         private final int concurrency;
         private final Map<String, String> byKey = new HashMap<>();
+        /** Also has the keys of the calls that a restore has superseded. */
+        private final Map<String, String> everByKey = new HashMap<>();
+
         private final Map<Object, List<CompletableFuture<?>>> inFlight = new HashMap<>();
         private final Map<String, CompletableFuture<String>> shared = new HashMap<>();
 
@@ -110,7 +114,11 @@ final class Service {
 
         /** Records the key of a request, and returns the request. */
         String charge(String request, AsyncCall<?, ?> call) {
-            String earlier = Workload.isTick(request) ? null : byKey.put(call.idempotencyKey(), request.strip());
+            if (Workload.isTick(request)) {
+                return request;
+            }
+            byKey.put(call.idempotencyKey(), request.strip());
+            String earlier = everByKey.put(call.idempotencyKey(), request.strip());
             if (earlier != null && !earlier.equals(request.strip())) {
                 violation =
                         new Violation(UNIQUE_KEYS, name + " got one key for " + earlier + " and " + request.strip());

@@ -1,18 +1,12 @@
 package io.streamwright.testing.oracle;
 
-import com.google.common.collect.Iterables;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
-import io.streamwright.savepoint.RestoreOptions;
-import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -79,12 +73,11 @@ final class SimulatedRun implements AutoCloseable {
         Dice dice = choices.dice("runtime");
         // The producers stop before a rescale, which must not leave the partitions idle.
         List<Integer> whileLive =
-                choices.has(Feature.RESCALE) || choices.has(Feature.HISTORY) ? List.of(8_000) : List.of(1_000, 2_000);
+                choices.has(Feature.RESCALES) || choices.has(Feature.ACCOUNTS) ? List.of(8_000) : List.of(1_000, 2_000);
         idleMs = dice.pick(generated.needsLiveSources() ? whileLive : List.of(0, 1_000));
         boolean hasManySteps = choices.has(Feature.FLOOD)
                 || choices.has(Feature.SERVICE_CALLS)
-                || ((choices.has(Feature.LIVE_COMMANDS) || choices.has(Feature.SWITCH))
-                        && generated.needsLiveSources());
+                || ((choices.has(Feature.LIFETIME) || choices.has(Feature.SWITCH)) && generated.needsLiveSources());
         int commitMs = Math.max(hasManySteps ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
         Properties settings = Disturbances.settings(choices);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, String.valueOf(idleMs));
@@ -180,64 +173,21 @@ final class SimulatedRun implements AutoCloseable {
         return new LiveCommands(choices, app, disturbances, bystanders, directory, met);
     }
 
-    /**
-     * The same, but the application is stopped at a random moment, and continues from a savepoint. The producers go on.
-     *
-     * @param goesBack whether it first processes the rest of the input, which the restore then makes it repeat
-     */
-    void writeInputAcrossASavepoint(Path directory, boolean goesBack) throws IOException {
-        Dice dice = choices.dice("savepoint");
-        long endMs = scheduleInput(workload);
-        app.deploy(generated.topology());
-        app.runUntil(
-                "the first commit",
-                () -> app.elapsedMs() > endMs + PROPAGATION_MS
-                        || !app.committedOffsets().isEmpty());
-        app.runFor(endMs * dice.between(0, 120) / 100);
-        if (!app.committedOffsets().isEmpty()) {
-            boolean crashes = dice.oneIn(2);
-            note((crashes ? "crash" : "close") + " for a savepoint");
-            app.stop(crashes);
-            note(app.savepoints().create(directory).describe());
-            try {
-                if (goesBack) {
-                    app.deploy(generated.topology());
-                    app.runFor(endMs - app.elapsedMs());
-                    awaitCommit();
-                    app.stop(crashes);
-                }
-                app.savepoints()
-                        .restore(
-                                Savepoint.open(directory),
-                                RestoreOptions.defaults().overwriting());
-            } finally {
-                MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-            }
-            app.deploy(generated.topology());
+    /** Begins the input of a {@link Lifetime}, in which all records are reserved. Its ticks may be those of any of some workloads. */
+    void beginReservedInput(List<Workload> ofTicks, long endMs) {
+        exposure.ofDelay(Integer.MAX_VALUE); // all tasks wait for a command
+        app.write(ofTicks.stream()
+                .flatMap(last -> generated.rows(last).stream())
+                .distinct()
+                .map(Workload.Input::toRecord)
+                .toList());
+        due = workload.records().size();
+        reserved = due;
+        generated.globals().ifPresent(globals -> globals.schedule(app, endMs));
+        snapshots.schedule(app, endMs);
+        if (generated.needsLiveSources()) {
+            writeHeartbeats();
         }
-        app.runFor(endMs - app.elapsedMs());
-        awaitCommit();
-    }
-
-    /** Writes the workload. At random moments the producers stop, and the application is rescaled as soon as it has read all. */
-    void writeInputAcrossRescales(Path directory) throws IOException {
-        Dice dice = choices.dice("rescale");
-        boolean needsMultiple = workload.isSkewed() || choices.has(Feature.SCHEMA_IDS);
-        int first = needsMultiple ? 2 * workload.partitions() : workload.partitions() + dice.between(1, 3);
-        List<Integer> counts =
-                dice.oneIn(3) && !needsMultiple && choices.takes("twice") ? List.of(first, first + 1) : List.of(first);
-        long endMs = scheduleInput(workload.withPartitions(Iterables.getLast(counts)));
-        var rescales = new Rescales(app, generated, directory);
-        rescales.deploy();
-        for (int count : counts) {
-            app.runFor(endMs * dice.between(0, 100) / 100 / counts.size());
-            stopProducers();
-            note(rescales.stopAndRescale(count, dice.oneIn(2)));
-            startProducers(count);
-            rescales.deploy();
-        }
-        app.runFor(endMs - app.elapsedMs());
-        awaitCommit();
     }
 
     void stopProducers() {

@@ -57,11 +57,6 @@ enum Situation {
         return EnumSet.range(SWITCH_LEFT_UNCUT, SWITCH_RAISED_THE_SHADOW);
     }
 
-    /** Only a {@link Lifetime} meets these. */
-    static Set<Situation> ofFills() {
-        return EnumSet.of(SAVED_DURING_A_FILL, DRAINED_FILL);
-    }
-
     static Set<Situation> in(Savepoint savepoint) {
         Set<Situation> found = EnumSet.of(SAVED);
         for (RowKind kind : SimulatedSavepoint.kindsOfRows(savepoint)) {

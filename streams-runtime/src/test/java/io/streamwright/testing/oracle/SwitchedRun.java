@@ -104,7 +104,9 @@ final class SwitchedRun implements AutoCloseable {
             run.bystanders().writeOnce();
             original.runUntil(
                     "the first commit", () -> !original.committedOffsets().isEmpty());
-            Savepoint savepoint = run.liveCommands(savepoints, any -> {}).save(choices.dice("save"), () -> () -> {});
+            Savepoint savepoint = run.liveCommands(savepoints, any -> {})
+                    .save(choices.dice("save"), () -> () -> {})
+                    .savepoint();
             run.repeatDuringOutages(() -> shadow.savepoints()
                     .restore(savepoint, RestoreOptions.defaults().overwriting()));
         }

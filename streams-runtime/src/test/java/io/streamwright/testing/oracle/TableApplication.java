@@ -10,16 +10,23 @@ import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.testing.oracle.View.Operator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
-/** The application of a {@link Lifetime}, which runs one {@link Version} after another over the old disks. */
-final class TableApplication implements AutoCloseable {
+/** An application of tables, which runs one {@link Version} after another over the old disks. */
+final class TableApplication implements Application {
     /** Allows for a punctuation, and for an idle instance to read what another has committed. */
     static final long QUIET_MS = 3_000;
 
@@ -42,6 +49,10 @@ final class TableApplication implements AutoCloseable {
     private final Properties settings;
     private final Exposure exposure;
     private final StoreAudit stores;
+    private final List<Object> history;
+    private final RandomVersions versions;
+    /** The versions that were chosen so far, to which a deployment can return. */
+    private final List<Version> deployed = new ArrayList<>();
 
     /** The versions that have run on the present state. */
     private List<Version> lineage = new ArrayList<>();
@@ -52,11 +63,13 @@ final class TableApplication implements AutoCloseable {
 
     TableApplication(Choices choices, Path directory, List<Object> history, Tally tally) {
         this.choices = choices;
+        this.history = history;
+        versions = new RandomVersions(choices);
         bases = new BaseTables(choices);
         bugs = new Bugs(choices, this::note);
         registry = new Registry(choices, new FailingRecords(choices));
         snapshots = new SnapshotFaults(choices, directory);
-        settings = drawSettings(history);
+        settings = drawSettings();
         app = new SimulatedApp(topologyOf(Version.EMPTY), settings, directory, choices.seed());
         exposure = new Exposure(app);
         bystanders = new Bystanders(app, exposure);
@@ -74,7 +87,16 @@ final class TableApplication implements AutoCloseable {
         bases.begin(app);
     }
 
-    private Properties drawSettings(List<Object> history) {
+    /** Leaves out the features that only streams have. Edits and rescales would have to know the ids of schemas. */
+    static Choices supported(Choices all) {
+        return all.without(Feature.parse("DELETED_TOPIC,FAILING_RECORDS,ACCOUNTS,CHAIN,GOING_BACK"))
+                .without(
+                        all.has(Feature.FORWARDED_EDITS) || all.has(Feature.RESCALES)
+                                ? Set.of(Feature.SCHEMA_IDS)
+                                : Set.of());
+    }
+
+    private Properties drawSettings() {
         Dice dice = choices.dice("settings");
         Properties drawn = Disturbances.settings(choices);
         drawn.put(StreamsConfig.STRICT_CONFIG, !choices.has(Feature.LENIENT));
@@ -108,8 +130,42 @@ final class TableApplication implements AutoCloseable {
         return drawn;
     }
 
-    void begin(Version first) {
-        deploy(first);
+    @Override
+    public SimulatedApp app() {
+        return app;
+    }
+
+    @Override
+    public Disturbances disturbances() {
+        return disturbances;
+    }
+
+    @Override
+    public Bystanders bystanders() {
+        return bystanders;
+    }
+
+    @Override
+    public boolean allows(Action action) {
+        return switch (action) {
+            case REPLAY -> bugs.haveStruck();
+            // The dead letters of the former id are those of another application.
+            case MOVE -> !bugs.needReplay();
+            case RESCALE -> readsAllInputs();
+            default -> true;
+        };
+    }
+
+    private boolean readsAllInputs() {
+        return bases.topics().stream()
+                .allMatch(topic ->
+                        topic.equals(BaseTables.STREAM) || code.find(topic).isPresent());
+    }
+
+    @Override
+    public void begin() {
+        deploy(versions.first());
+        deployed.add(code);
         registry.disturb(exposure, 10_000);
         snapshots.schedule(app, 10_000);
         bases.schedule(0, 500);
@@ -122,34 +178,87 @@ final class TableApplication implements AutoCloseable {
         return code;
     }
 
-    boolean isRunning() {
+    @Override
+    public boolean isRunning() {
         return isRunning;
     }
 
-    /** Returns whether the application has run since it was last reset. */
-    boolean hasState() {
+    @Override
+    public boolean hasState() {
         return !lineage.isEmpty();
     }
 
-    void startIfStopped() {
+    @Override
+    public void startIfStopped() {
         if (!isRunning) {
             deployOrGoBack(code);
         }
     }
 
-    /** Takes the version that has last run on the present state. */
-    void goBack() {
+    @Override
+    public void goBack() {
         code = Iterables.getLast(lineage);
+        deployed.add(code);
     }
 
-    void deployOrGoBack(Version next) {
+    /** Around some deployments the input pauses, so that each record that is written must be due to the deployment. */
+    @Override
+    public boolean deploy(Step step, Runnable afterStart) {
+        Dice dice = step.dice();
+        boolean pausesInput = dice.oneIn(choices.has(Feature.LOOKUPS) ? 2 : 3) && choices.takes(step + "-paused");
+        if (pausesInput) {
+            settle();
+        }
+        Map<String, Integer> before = views.countRecords();
+        Version former = code;
+        boolean crashes = dice.oneIn(2) && choices.takes(step + "-crash");
+        boolean losesLeader = dice.oneIn(2) && choices.takes(step + "-outage");
+        stop(crashes);
+        if (dice.oneIn(2) && !pausesInput && !Feature.hasOnlyDeployments(choices)) {
+            changeInput(step + "-stopped");
+        }
+        if (losesLeader) {
+            disturbances.interruptAPartition(choices.dice(step + "-outage"));
+        }
+        Dice fix = choices.dice(step + "-fix");
+        if (!fix.oneIn(3)) {
+            bugs.fix();
+        }
+        Version next = bugs.needReplay() && fix.oneIn(2)
+                ? versions.rebuildOne(former, fix)
+                : versions.next(deployed, step.name());
+        deployOrGoBack(next);
+        deployed.add(code);
+        slowDown(!dice.oneIn(3) && choices.takes(step + "-slow") ? 20 : 0);
+        afterStart.run();
+        if (pausesInput) {
+            settleWithLookups(former);
+            views.checkNoExtraRecords(before, judge::wasWarnedOf);
+        }
+
+        return code.equals(next);
+    }
+
+    /** Asks the tables whose sources were all read before the deployment. */
+    private void settleWithLookups(Version former) {
+        List<View> asked = Lookups.tablesOf(code, choices).stream()
+                .filter(view -> !code.dependsOn(
+                        view, base -> base.inputs().isEmpty() && !former.views().contains(base)))
+                .toList();
+        lookups.ask(asked, bases.timeMs() - choices.dice("lookups").pick(List.of(0, 3, 30)));
+        settle();
+        if (!bugs.needReplay()) {
+            asked.forEach(view -> judge.compareLookups(lookups, view));
+        }
+    }
+
+    private void deployOrGoBack(Version next) {
         try {
             deploy(next);
         } catch (IncompatibleDeploymentException refusal) {
             note(refusal.getMessage());
             new Refusals(lineage, next, bases).check(refusal);
-            goBack();
-            deploy(code);
+            deploy(Iterables.getLast(lineage));
         }
     }
 
@@ -192,12 +301,13 @@ final class TableApplication implements AutoCloseable {
         }
     }
 
-    void slowDown(int rows) {
+    @Override
+    public void slowDown(int rows) {
         slowRows = rows;
     }
 
-    /** Transactions may stay open, and partitions unavailable. */
-    void stop(boolean crashes) {
+    @Override
+    public void stop(boolean crashes) {
         if (isRunning) {
             note(crashes ? "all crash" : "all close");
             disturbances.cancel();
@@ -206,18 +316,77 @@ final class TableApplication implements AutoCloseable {
         }
     }
 
-    /** Runs until all partitions are available, and none has an open transaction. */
-    void awaitTransactions() {
-        app.runUntil("no transaction is open", () -> {
-            app.cluster().writeSkippedMarkers();
-            return app.cluster().isAvailable()
-                    && app.cluster().partitions().stream()
-                            .allMatch(partition -> partition.stableOffset() == partition.endOffset());
-        });
+    @Override
+    public void changeInput(String name) {
+        bases.change(name, dice -> dice.between(1, 9));
     }
 
-    /** Returns an action that tells the model of a return to the present state. Inputs and outputs do not go back. */
-    Runnable backUp() {
+    @Override
+    public void produce(Step step, long durationMs) {
+        bases.schedule(step.number(), durationMs);
+    }
+
+    @Override
+    public boolean hasWholeInputs() {
+        return bases.isWhole();
+    }
+
+    @Override
+    public void breakRecords(Step step) {
+        bugs.breakSome(step.name());
+        bases.change(step.name(), Bugs::drawUnusual);
+    }
+
+    @Override
+    public void edit(Step step, Savepoint savepoint, SavepointEdit edit) {
+        code = Iterables.getLast(lineage);
+        edit.forwarding(true);
+        for (View view : code.views()) {
+            String name = step + "-edit-" + view.name();
+            if (view.inputs().isEmpty() && choices.takes(name)) {
+                bases.edit(view, savepoint, edit, choices.dice(name));
+            }
+        }
+    }
+
+    @Override
+    public boolean replay(BooleanSupplier command) {
+        bugs.fix();
+        boolean isDone = command.getAsBoolean();
+        if (isDone) {
+            bugs.replayed();
+        }
+        return isDone;
+    }
+
+    /** Adds a partition to the inputs. */
+    @Override
+    public boolean rescale(Step step, Predicate<Rescaling> command) {
+        settle();
+        stop(step.dice().oneIn(3));
+        awaitTransactions();
+        int count = bases.partitions() + 1;
+        List<String> topics = new ArrayList<>(bases.topics());
+        Lookups.tablesOf(code, choices).forEach(view -> topics.add(Lookups.inputOf(view)));
+        boolean isDone = readsAllInputs() && command.test(Rescaling.to(count).onlyTopics(topics));
+        if (isDone) {
+            bases.grownTo(count);
+        }
+        return isDone;
+    }
+
+    @Override
+    public void hear(String message) {
+        judge.hear(message);
+    }
+
+    @Override
+    public boolean toleratesLosses() {
+        return true;
+    }
+
+    @Override
+    public Runnable backUp() {
         List<Version> saved = List.copyOf(lineage);
         Runnable rows = bases.backUp();
         return () -> {
@@ -255,13 +424,25 @@ final class TableApplication implements AutoCloseable {
     }
 
     /** Lets the brokers clean the inputs, once the application has read them. */
-    void cleanInputs(Dice dice) {
+    @Override
+    public void clean(Step step) {
         settle();
         stores.checkEnd(); // its copies must get the tombstones too
-        bases.clean(dice);
+        bases.clean(step.dice());
     }
 
-    void checkEnd() {
+    @Override
+    public void checkEnd(BooleanSupplier replay) {
+        bugs.fix();
+        startIfStopped();
+        if (!Feature.hasOnlyDeployments(choices) && choices.dice("last").oneIn(2) && choices.takes("last")) {
+            settle();
+            changeInput("last"); // reveals wrong state that no output shows yet
+        }
+        if (bugs.needReplay()) {
+            settle();
+            replay(replay);
+        }
         settle();
         for (View view : code.views()) {
             if (view.operator() == Operator.SUPPRESS) {
@@ -274,12 +455,9 @@ final class TableApplication implements AutoCloseable {
         bystanders.checkEnd();
     }
 
-    void note(Object event) {
-        app.cluster().timeline().note(event);
-    }
-
     @Override
     public void close() {
+        history.addAll(app.cluster().timeline().events());
         try (snapshots;
                 app) {
             stores.close();

@@ -63,11 +63,10 @@ final class Tally {
         return situations;
     }
 
-    /** Leaves out a second move, for which no id is left. */
     Set<List<Action>> missingPairs() {
         return Sets.filter(
                 Sets.cartesianProduct(EnumSet.allOf(Action.class), EnumSet.allOf(Action.class)),
-                pair -> !pairs.containsKey(pair) && !pair.equals(List.of(Action.MOVE, Action.MOVE)));
+                pair -> !pairs.containsKey(pair));
     }
 
     @Override

@@ -44,12 +44,18 @@ final class TransactionAudit {
         app.committedOffsets().forEach((input, offset) -> offsets.put(input, offset.offset()));
         this.app = app;
         app.cluster().beforeEachCommit(this::check);
-        app.afterEachStep(this::checkMarkers);
+        app.afterEachStep(() -> {
+            if (!hasEnded) {
+                checkMarkers();
+            }
+        });
     }
 
     /** Begins to check one of several applications on a cluster. */
     static TransactionAudit ofGroup(SimulatedApp app) {
-        return new TransactionAudit(app, transaction -> transaction.hasOffsetsOf(app.id()));
+        String id = app.id();
+        return new TransactionAudit(
+                app, transaction -> transaction.hasOffsetsOf(id) && app.id().equals(id));
     }
 
     /** A replay belongs to no task. It appends to the history, and then queues its records. */
@@ -136,6 +142,7 @@ final class TransactionAudit {
     }
 
     void checkEnd() {
+        checkMarkers();
         for (Partition partition : app.cluster().partitions()) {
             if (partition.stableOffset() < partition.endOffset()) {
                 throw new Violation(MARKERS, partition + " has no marker for offset " + partition.stableOffset());

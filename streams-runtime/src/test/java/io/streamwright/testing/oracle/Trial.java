@@ -113,24 +113,12 @@ final class Trial {
     }
 
     private void check() throws IOException {
-        if (choices.has(Feature.LIVE_COMMANDS)) {
-            checkLiveCommands();
-            return;
-        }
         if (choices.has(Feature.SWITCH)) {
             checkSwitch();
             return;
         }
         if (choices.has(Feature.LIFETIME)) {
             checkLifetime();
-            return;
-        }
-        if (choices.has(Feature.HISTORY)) {
-            checkHistory();
-            return;
-        }
-        if (choices.has(Feature.RESCALE)) {
-            checkSavepoint(true);
             return;
         }
         generated = new RandomTopology(choices);
@@ -148,18 +136,6 @@ final class Trial {
             } else if (hasWatermarks && !generated.needsIdleTime()) {
                 checkDriver(DriverRun.Mode.WITHOUT_IDLE_TIME, emitted);
             }
-        }
-        if (choices.has(Feature.SAVEPOINT)) {
-            checkSavepoint(false);
-        }
-
-        if (choices.has(Feature.FAILING_RECORDS) && choices.has(Feature.GOING_BACK)) {
-            checkReplayAfterGoingBack();
-        }
-        if (choices.has(Feature.REDEPLOYMENT)) {
-            property = Redeployment.PENDING_WORK;
-            history.clear();
-            new Redeployment(choices, history).check(directory.resolve("runtime"));
         }
     }
 
@@ -200,86 +176,11 @@ final class Trial {
         }
     }
 
-    private void checkSavepoint(boolean rescales) throws IOException {
-        property = (rescales ? "a rescaled application" : "a restored savepoint")
-                + " continues with the results of the batch computation";
-        history.clear();
-        Choices others =
-                choices.without(Sets.union(Feature.disturbances(), Set.of(Feature.DELETED_TOPIC, Feature.FLOOD)));
-        generated = new RandomTopology(others);
-        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-            if (rescales) {
-                run.writeInputAcrossRescales(directory.resolve("savepoint"));
-            } else {
-                run.writeInputAcrossASavepoint(directory.resolve("savepoint"), false);
-            }
-            run.closeWindows(false);
-            assertThat(run.lateDrops()).isEmpty();
-            generated.compare(run.output(), any -> true);
-            generated.service().checkEnd();
-            generated.registry().checkEnd();
-            run.auditSinks();
-            checkReplay(run);
-        }
-    }
-
-    /** Sinks and services would notice that a history goes back. Most seeds save time by having only the accounts. */
-    private void checkHistory() throws IOException {
-        property = History.RESULTS;
-        Choices others = choices.without(Sets.union(
-                Sets.difference(
-                        Feature.disturbances(), Set.of(Feature.SEVERAL_INSTANCES, Feature.PURGES, Feature.HAND_OVER)),
-                Feature.parse("DELETED_TOPIC,FLOOD,SINKS,SERVICE_CALLS,GLOBAL_TABLES,FAILING_RECORDS,SCHEMA_IDS")));
-        if (!choices.dice("operators").oneIn(4)) {
-            others = others.only(List.of("HISTORY", "SEVERAL_INSTANCES", "PURGES", "SNAPSHOTS"));
-        }
-        generated = new RandomTopology(others);
-        Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
-        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-            run.plant(defect);
-            run.app().wrapTools(defect);
-            new History(choices, generated, run, savepoints).check();
-        } finally {
-            MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
-    }
-
-    /** A restore needs all inputs, so none is deleted. */
-    private void checkLiveCommands() throws IOException {
-        property = "savepoints and drains change no result";
-        Choices others = choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD));
-        Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
-        try {
-            others = mostlySmall(others);
-            generated = new RandomTopology(others);
-            try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-                run.app().wrapTools(defect);
-                run.plant(defect);
-                new CommandedRun(generated, run, run.liveCommands(savepoints, tally::meet), tally::meet)
-                        .check(choices.dice("commanded"));
-            }
-        } finally {
-            MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
-    }
-
-    /** Most seeds save time by having few operators of each kind. */
-    private Choices mostlySmall(Choices all) {
-        if (choices.dice("operators").oneIn(20)) {
-            return all;
-        }
-        Set<Feature> costly = Set.of(Feature.SKEW, Feature.WRONG_CLOCK, Feature.SNAPSHOTS);
-        return all.without(Sets.filter(
-                        costly, feature -> !choices.dice("keep " + feature).oneIn(3)))
-                .withoutSteps(step -> step.matches("(s|a|p|fa|timer)[1-9]|t[3-9]")
-                        || (step.matches("join|nested|finals|global|shift|early|expire|gated|s0")
-                                && choices.dice("omit " + step).oneIn(2)));
-    }
-
     /** A switch refuses database sinks. Two applications cost twice, so most seeds also lack some inputs and long faults. */
     private void checkSwitch() throws IOException {
         property = SwitchedRun.RESULTS;
-        Choices others = mostlySmall(choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS)));
+        Choices others = RandomTopology.mostlySmall(
+                choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS)));
         if (!choices.dice("operators").oneIn(20)) {
             others = others.withoutSteps(step -> step.matches(
                             "stream1|table[01]|t[12]|called|.*@|outage1|SHARED_CLUSTER|OUTAGES|FAILOVER|ZOMBIES|gated-total")
@@ -297,7 +198,7 @@ final class Trial {
     }
 
     private void checkLifetime() throws IOException {
-        property = "all input is processed";
+        property = Lifetime.RESULTS;
         try (var lifetime = new Lifetime(choices, directory, history, tally)) {
             lifetime.app().wrapInstances(defect);
             lifetime.app().wrapTools(defect);
@@ -308,21 +209,6 @@ final class Trial {
     private void checkReplay(SimulatedRun run) {
         if (choices.has(Feature.FAILING_RECORDS)) {
             property = FailingRecords.REPLAYED;
-            run.fixAndReplay();
-        }
-    }
-
-    /** Going back repeats output, so only the totals are compared. A sink would refuse it. */
-    private void checkReplayAfterGoingBack() throws IOException {
-        property = FailingRecords.REPLAYED;
-        history.clear();
-        Choices others = choices.without(Sets.union(
-                Feature.disturbances(),
-                Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS, Feature.SERVICE_CALLS)));
-        generated = new RandomTopology(others);
-        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-            run.writeInputAcrossASavepoint(directory.resolve("savepoint"), true);
-            run.closeWindows(false);
             run.fixAndReplay();
         }
     }
