@@ -6,6 +6,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.streamwright.Setting.Values;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.util.List;
@@ -29,7 +30,6 @@ final class StoreSettings {
     static final String IN_MEMORY = "in_memory";
 
     private static final long MEBIBYTE = 1024 * 1024;
-    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private static final Rule DIRECTORY =
             new Rule("the path of a directory", value -> LogAddress.problemOfPath((String) value));
@@ -51,7 +51,7 @@ final class StoreSettings {
                             + "transaction."),
             bytes(
                     StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG,
-                    MAX_HEAP_BYTES / 4,
+                    HeapShare.CACHED_STATE.bytes(),
                     0,
                     MEDIUM,
                     "Heap for committed state, shared by all tasks in the process."),
@@ -78,7 +78,7 @@ final class StoreSettings {
                     "Deprecated name of " + StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG + "."),
             bytes(
                     StreamsConfig.STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG,
-                    Math.min(64 * MEBIBYTE, MAX_HEAP_BYTES / 10),
+                    HeapShare.UNCOMMITTED_STATE.bytes(),
                     CommitLimits.UNBOUNDED,
                     LOW,
                     "The amount of uncommitted state, divided among the tasks, that triggers an early commit."

@@ -9,6 +9,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import com.google.common.collect.ImmutableMap;
 import io.streamwright.Setting.Values;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.TimestampExtractor;
@@ -214,7 +215,7 @@ final class StreamsConfigDef {
                     "The partition count of automatically created topics."),
             new Setting(
                     "embedded.tail.cache.bytes",
-                    Values.number(64L << 20, 0, "bytes"),
+                    Values.number(HeapShare.EMBEDDED_LOG_TAIL.bytes(), 0, "bytes"),
                     LOW,
                     "Memory for the newest records, which readers then get without disk access."),
             Setting.ms(

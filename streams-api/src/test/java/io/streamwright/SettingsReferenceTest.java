@@ -16,8 +16,12 @@ final class SettingsReferenceTest {
     private static final String COMMAND = "mvn test -pl streams-api -Dtest=SettingsReferenceTest -Ddocs.update=true";
     private static final String MARKER = "<!-- The rest is generated: " + COMMAND + " -->\n";
     private static final Map<String, String> HEAP_DEPENDENT_DEFAULTS = Map.of(
-            StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG, "a quarter of the heap",
-            StreamsConfig.STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG, "64 MiB, at most a tenth of the heap");
+            StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG,
+            "a quarter of the heap",
+            StreamsConfig.STATESTORE_UNCOMMITTED_MAX_BYTES_CONFIG,
+            "64 MiB, at most a tenth of the heap",
+            "embedded.tail.cache.bytes",
+            "64 MiB, at most an eighth of the heap");
 
     @Test
     void reference_matchesTheDefinitions() throws IOException {

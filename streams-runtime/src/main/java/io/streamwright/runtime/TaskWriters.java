@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import com.google.common.base.Strings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -38,9 +39,6 @@ import org.apache.kafka.common.TopicPartition;
 final class TaskWriters {
     /** How long one attempt to open a transactional id may take before it is retried. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final long MAX_BUFFER_BYTES = 64L << 20;
-    private static final int HEAP_BYTES_PER_BUFFER_BYTE = 16;
 
     private final AppServices services;
     private final RuntimeSettings settings;
@@ -80,7 +78,7 @@ final class TaskWriters {
                 settings.applicationId(),
                 Duration.ofMillis(settings.task().transactionTimeoutMs()),
                 OPEN_TIMEOUT,
-                Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUFFER_BYTE),
+                HeapShare.UNCOMMITTED_OUTPUT.bytes(),
                 settings.stateDirectory(),
                 settings.workers().errors());
         var resources = new CommitterResources(support, log.topics(), membership, committerSettings, services.clock());

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
@@ -43,7 +44,7 @@ final class WorkerInput implements TaskInput {
      * The heap budget for the buffered input records of all the worker's partitions. Once it is used up, a partition
      * may buffer more only while it holds less than this size divided by the number of partitions.
      */
-    private static final long INPUT_BUFFER_BYTES = 32L << 20;
+    private static final long INPUT_BUFFER_BYTES = HeapShare.INPUT_OF_A_THREAD.bytes();
 
     private final String worker;
     private final AppServices services;

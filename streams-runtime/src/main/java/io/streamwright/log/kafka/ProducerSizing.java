@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.bytes.HeapShare;
 import java.util.OptionalInt;
 
 /**
@@ -11,7 +12,7 @@ import java.util.OptionalInt;
  * @param maxMessageBytes the lowest {@code max.message.bytes} of the topics looked up so far
  */
 record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int maxMessageBytes) {
-    private static final long MAX_BUDGET_BYTES = 256L << 20;
+
     private static final long MAX_SHARE_BYTES = 32L << 20;
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int CLIENT_DEFAULT_BATCH_BYTES = 16 << 10;
@@ -19,7 +20,7 @@ record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int
 
     /** Returns this producer's equal share of the buffer memory for all producers, at most 32 MiB. */
     long shareBytes() {
-        return Math.min(MAX_SHARE_BYTES, Math.min(MAX_BUDGET_BYTES, heapBytes / 8) / producers);
+        return Math.min(MAX_SHARE_BYTES, HeapShare.PRODUCER_BUFFERS.of(heapBytes) / producers);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MetricGroup;
@@ -33,7 +34,7 @@ public final class TieredStorage implements CommittedStorage {
      * The size of unwritten changes above which a flush starts. It bounds the memory that a flush needs to copy them,
      * on the heap and in RocksDB.
      */
-    private static final long MAX_DIRTY_BYTES = 16L << 20;
+    private static final long MAX_DIRTY_BYTES = HeapShare.UNWRITTEN_STATE.bytes();
 
     /** The part of the budget that a store may fill during a bulk restore. A few do so at once, while others are written. */
     private static final int SPILLS_PER_BUDGET = 8;

@@ -1,5 +1,6 @@
 package io.streamwright.task.sink;
 
+import io.streamwright.bytes.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shares a bounded number of threads, and of buffered bytes, among the tasks of one sink. Thread-safe. */
 final class SinkCalls {
-    private static final long BUFFER_BYTES = 32L << 20;
+    private static final long BUFFER_BYTES = HeapShare.SINK_BATCHES.bytes();
     private static final long MAX_BUFFER_BYTES_PER_TASK = 4L << 20;
 
     private final Executor threads;

@@ -2,7 +2,7 @@ package io.streamwright.dsl.operator.foreignkey;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import com.google.common.primitives.Longs;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.StateStore;
@@ -27,11 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class SentSubscriptions {
     private static final int FIRST_SLOTS = 1 << 10;
     private static final int GROWTH_FACTOR = 8;
-    private static final long MAX_BYTES = 16L << 20;
-    private static final int HEAP_BYTES_PER_BYTE = 256;
-    private static final int MAX_SLOTS = Integer.highestOneBit((int) (Longs.constrainToRange(
-                    Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BYTE, FIRST_SLOTS * Long.BYTES, MAX_BYTES)
-            / Long.BYTES));
+    private static final int MAX_SLOTS = Integer.highestOneBit(
+            Math.max(FIRST_SLOTS, (int) (HeapShare.SUBSCRIPTIONS_OF_A_JOIN.bytes() / Long.BYTES)));
 
     /** Another instance may have a handler that skips a subscription, which must not pass for being on its way for good. */
     private static final long MAX_AGE_MS = 5 * 60_000;

@@ -1,5 +1,7 @@
 package io.streamwright.log.embedded.cleaner;
 
+import io.streamwright.bytes.HeapShare;
+
 /**
  * Bounds the memory used for compaction and retention.
  *
@@ -7,6 +9,5 @@ package io.streamwright.log.embedded.cleaner;
  * @param offsetMapBytes the size of the key-to-offset map at which a compaction leaves further records to the next one
  */
 public record CleanerLimits(long chunkBytes, long offsetMapBytes) {
-    public static final CleanerLimits DEFAULT =
-            new CleanerLimits(1 << 20, Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 16));
+    public static final CleanerLimits DEFAULT = new CleanerLimits(1 << 20, HeapShare.EMBEDDED_LOG_CLEANER.bytes());
 }

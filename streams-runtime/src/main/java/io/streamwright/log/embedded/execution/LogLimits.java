@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.execution;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
 
 /**
@@ -11,7 +12,8 @@ import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
  */
 public record LogLimits(CoordinatorLimits coordinator, long tailCacheBytes, int inFlightBytes, long producerExpiryMs) {
     /** Defaults for an application with a few hundred megabytes of memory. */
-    public static final LogLimits DEFAULT = new LogLimits(CoordinatorLimits.DEFAULT, 64L << 20, 16 << 20, 86_400_000L);
+    public static final LogLimits DEFAULT =
+            new LogLimits(CoordinatorLimits.DEFAULT, HeapShare.EMBEDDED_LOG_TAIL.bytes(), 16 << 20, 86_400_000L);
 
     public LogLimits {
         if (tailCacheBytes < 0 || inFlightBytes < LogRequest.SMALL_BYTES || producerExpiryMs < 1) {
