@@ -299,6 +299,20 @@ public interface LogTopics {
         return false;
     }
 
+    /** Returns whether a group has members, without joining it. */
+    default boolean hasMembers(String groupId) {
+        return !groupMembers(groupId).isEmpty();
+    }
+
+    /**
+     * Deletes a group with its offsets, if it exists.
+     *
+     * @throws org.apache.kafka.common.errors.GroupNotEmptyException if it has members
+     */
+    default void deleteGroup(String groupId) {
+        throw new UnsupportedOperationException("group " + groupId + " cannot be deleted on this log");
+    }
+
     /** Returns whether {@link #groupIds} is known to be complete. */
     default boolean listsAllGroups() {
         return false;

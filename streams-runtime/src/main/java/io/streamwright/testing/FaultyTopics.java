@@ -183,6 +183,16 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public boolean hasMembers(String groupId) {
+        return topics.hasMembers(groupId);
+    }
+
+    @Override
+    public void deleteGroup(String groupId) {
+        topics.deleteGroup(groupId);
+    }
+
+    @Override
     public Set<String> groupIds() {
         return topics.groupIds();
     }

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -91,6 +92,26 @@ interface OffsetContract extends LogContractSteps {
                 .untilAsserted(() -> assertThat(log().topics().lastCommittedOffsets("app", Set.of(P0, P1)))
                         .containsOnly(Map.entry(P1, new OffsetAndMetadata(9, "meta"))));
         assertThat(log().topics().lastCommittedOffsets("app", Set.of(P0))).isEmpty();
+    }
+
+    @Test
+    default void deleteGroup_needsAnEmptyGroup_andCanBeRepeated() {
+        GroupMembership member = log().join("app");
+        TransactionalWriter writer = writer("w");
+        writer.begin();
+        writer.addOffsets(Map.of(P1, new OffsetAndMetadata(9)), member);
+        commit(writer);
+        LogTopics topics = log().topics();
+        assertThat(topics.hasMembers("app")).isTrue();
+        assertThatThrownBy(() -> topics.deleteGroup("app")).isInstanceOf(GroupNotEmptyException.class);
+        member.close();
+        await().atMost(LONG).until(() -> !topics.hasMembers("app"));
+
+        topics.deleteGroup("app");
+        topics.deleteGroup("app");
+
+        assertThat(topics.lastCommittedOffsets("app")).isEmpty();
+        assertThat(topics.hasMembers("app")).isFalse();
     }
 
     @Test

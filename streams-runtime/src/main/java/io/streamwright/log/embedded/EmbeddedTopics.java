@@ -185,6 +185,16 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     }
 
     @Override
+    public boolean hasMembers(String groupId) {
+        return log.call("the members of group " + groupId, CoordinatorOperations.hasMember(groupId));
+    }
+
+    @Override
+    public void deleteGroup(String groupId) {
+        log.<@Nullable Void>call("group " + groupId + " to be deleted", CoordinatorOperations.deleteGroup(groupId));
+    }
+
+    @Override
     public boolean listsAllGroups() {
         return true;
     }

@@ -67,6 +67,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -623,6 +624,24 @@ record KafkaTopics(
 
     private ConsumerGroupDescription group(String groupId) {
         return await(admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId);
+    }
+
+    @Override
+    public boolean hasMembers(String groupId) {
+        try {
+            return !group(groupId).members().isEmpty();
+        } catch (GroupIdNotFoundException missing) {
+            return false;
+        }
+    }
+
+    @Override
+    public void deleteGroup(String groupId) {
+        try {
+            await(admin.deleteConsumerGroups(Set.of(groupId)).all());
+        } catch (GroupIdNotFoundException missing) {
+            // It has expired, or an earlier attempt has deleted it.
+        }
     }
 
     @Override

@@ -44,6 +44,11 @@ final class Offsets {
         return Collections.unmodifiableMap(committed.row(groupId));
     }
 
+    void removeGroup(String groupId) {
+        applyMarkers();
+        committed.row(groupId).clear();
+    }
+
     void removeTopic(String topic) {
         applyMarkers();
         committed.cellSet().removeIf(offset -> offset.getColumnKey().topic().equals(topic));

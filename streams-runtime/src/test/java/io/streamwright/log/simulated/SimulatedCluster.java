@@ -35,7 +35,7 @@ public final class SimulatedCluster {
 
     private final Timeline timeline = new Timeline();
     private final Network network;
-    private final SimulatedTopics topics = new SimulatedTopics(offsets);
+    private final SimulatedTopics topics = new SimulatedTopics(offsets, groups);
     private final List<SimulatedClient> clients = new CopyOnWriteArrayList<>();
     private final Map<Predicate<TopicPartition>, Long> fetchesHeldUntilMs = new HashMap<>();
     private final Map<Request, Predicate<Transaction>> rejections = new EnumMap<>(Request.class);

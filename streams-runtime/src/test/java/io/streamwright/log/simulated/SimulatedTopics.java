@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -27,13 +28,15 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 /** The topics of the cluster, and the admin requests for them. */
 final class SimulatedTopics implements LogTopics {
     private final Offsets offsets;
+    private final Map<String, Group> groups;
     private final Map<String, TopicSpec> specs = new TreeMap<>();
     private final Map<TopicPartition, Partition> partitions = new TreeMap<>(Partition.ORDER);
     private final List<Lookup> waitingForLeaders = new ArrayList<>();
     private final Map<String, Uuid> ids = new HashMap<>();
     private long created;
 
-    SimulatedTopics(Offsets offsets) {
+    SimulatedTopics(Offsets offsets, Map<String, Group> groups) {
+        this.groups = groups;
         this.offsets = offsets;
     }
 
@@ -104,6 +107,20 @@ final class SimulatedTopics implements LogTopics {
     @Override
     public Map<String, Uuid> topicIds(Collection<String> topics) {
         return Map.copyOf(Maps.filterKeys(ids, topics::contains));
+    }
+
+    @Override
+    public boolean hasMembers(String groupId) {
+        return groups.containsKey(groupId) && !groups.get(groupId).instanceIds().isEmpty();
+    }
+
+    @Override
+    public void deleteGroup(String groupId) {
+        requireLeader(offsets.partition);
+        if (hasMembers(groupId)) {
+            throw new GroupNotEmptyException(groupId);
+        }
+        offsets.removeGroup(groupId);
     }
 
     @Override

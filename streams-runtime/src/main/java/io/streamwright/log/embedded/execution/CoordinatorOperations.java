@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that a broker's coordinators serve outside of transactions. */
@@ -109,6 +110,24 @@ public final class CoordinatorOperations {
                 });
             } else {
                 call.reject(log, requireNonNull(outcome.error(groupId)));
+            }
+        };
+    }
+
+    public static Operation<Boolean> hasMember(String groupId) {
+        return (log, call) ->
+                call.succeed(log, log.state().group(groupId).memberId().isPresent());
+    }
+
+    /** Deletes the offsets of a group that has no member. */
+    public static Operation<@Nullable Void> deleteGroup(String groupId) {
+        return (ProtocolExecutor log, Call<@Nullable Void> call) -> {
+            GroupState group = log.state().group(groupId);
+            if (log.change(group, group.decideDelete())) {
+                log.groupCommit().requireSync();
+                call.succeed(log, null);
+            } else {
+                call.reject(log, new GroupNotEmptyException("group " + groupId + " has a member"));
             }
         };
     }

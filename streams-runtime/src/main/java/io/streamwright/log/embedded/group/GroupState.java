@@ -230,6 +230,22 @@ public final class GroupState {
     }
 
     /**
+     * Decides to drop all committed offsets. The generation and the producers stay, since they fence former members.
+     *
+     * @return a decision whose outcome is false if the group has a member, in which case nothing changes
+     */
+    public Decision<GroupRecord, Boolean> decideDelete() {
+        if (memberId != null) {
+            return Decision.reply(false);
+        }
+        return Decision.write(
+                committed.keySet().stream()
+                        .<GroupRecord>map(partition -> new OffsetRemoved(id.name(), partition))
+                        .toList(),
+                true);
+    }
+
+    /**
      * Decides to expire producers that have no transaction and were idle for {@code expiryMs}. A last write time in the
      * future is reset to now.
      *

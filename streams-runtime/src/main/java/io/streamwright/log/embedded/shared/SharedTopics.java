@@ -88,6 +88,16 @@ record SharedTopics(Supplier<Connection> connector) implements LogTopics {
     }
 
     @Override
+    public boolean hasMembers(String groupId) {
+        return OwnerLink.call(connector, Request.HAS_MEMBERS, groupId);
+    }
+
+    @Override
+    public void deleteGroup(String groupId) {
+        OwnerLink.call(connector, Request.DELETE_GROUP, groupId);
+    }
+
+    @Override
     public boolean listsAllGroups() {
         return true;
     }

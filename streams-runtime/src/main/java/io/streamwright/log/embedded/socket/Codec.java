@@ -13,6 +13,7 @@ import java.util.function.Function;
 
 /** Serializes and deserializes one type in the requests and responses of the embedded log's socket protocol. */
 record Codec<T>(BiConsumer<Encoder, T> writer, Function<Decoder, T> reader) {
+    static final Codec<Boolean> BOOLEAN = new Codec<>((out, is) -> out.writeInt(is ? 1 : 0), in -> in.readInt() != 0);
     static final Codec<Integer> INT = new Codec<>(Encoder::writeInt, Decoder::readInt);
     static final Codec<Long> LONG = new Codec<>(Encoder::writeLong, Decoder::readLong);
     static final Codec<String> STRING = new Codec<>(Encoder::writeString, Decoder::readString);

@@ -88,6 +88,7 @@ public final class Request<A, R> {
             query(14, PARTITION.list(), OFFSETS, LogTopics::tombstoneHorizons);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> COMPACTED_OFFSETS =
             query(15, PARTITION.list(), OFFSETS, LogTopics::compactedOffsets);
+    public static final Request<String, Boolean> HAS_MEMBERS = query(16, STRING, Codec.BOOLEAN, LogTopics::hasMembers);
     public static final Request<TopicSpec, None> CREATE = change(20, TOPIC, LogTopics::create);
     public static final Request<String, None> DELETE = change(21, STRING, LogTopics::delete);
     public static final Request<Map<TopicPartition, Long>, None> DELETE_RECORDS =
@@ -107,6 +108,7 @@ public final class Request<A, R> {
             pair(STRING, LONG),
             (topics, to) -> topics.checkGrowth(to.getKey(), to.getValue().intValue()));
     public static final Request<TopicSpec, None> CHECK_CREATION = change(28, TOPIC, LogTopics::checkCreation);
+    public static final Request<String, None> DELETE_GROUP = change(29, STRING, LogTopics::deleteGroup);
 
     // Each of these calls the corresponding method of Session.
     public static final Request<Fetch, List<FetchedRecords>> FETCH =
