@@ -161,6 +161,12 @@ final class CommitQueue {
         return requireNonNull(waiting.get(lane));
     }
 
+    /** Leaves the next bundles to the other committers, until this one asks again. */
+    synchronized void leave(int committer) {
+        idle.remove(committer);
+        wakeIfDue();
+    }
+
     /** Returns the next bundle for an idle committer; null if there is none, or another committer should send it. */
     synchronized @Nullable Bundle take(int committer, long nowMs) {
         if (nowMs < allNeededFromMs) {

@@ -71,6 +71,9 @@ final class Committer implements SteppedLoop {
     /** What a writer has asked to be run on this thread. */
     private final Queue<Runnable> continuations = new ConcurrentLinkedQueue<>();
 
+    // Volatile: any thread may set it.
+    private volatile boolean needsNewProducer;
+
     private State state = State.CLOSED;
     private @Nullable Writer writer;
     private @Nullable Attempt attempt;
@@ -105,6 +108,12 @@ final class Committer implements SteppedLoop {
         this.wake = wake;
     }
 
+    /** See {@link Committers#renewProducers}. Thread-safe. */
+    void renewProducer() {
+        needsNewProducer = true;
+        wake.run();
+    }
+
     @Override
     public long step(long nowMs) {
         for (Runnable next = continuations.poll(); next != null; next = continuations.poll()) {
@@ -124,7 +133,7 @@ final class Committer implements SteppedLoop {
             failed(e);
         }
         return switch (state) {
-            case IDLE -> queue.nextDueMs(number);
+            case IDLE -> needsNewProducer ? AT_ONCE : queue.nextDueMs(number);
             case CLOSED -> Math.max(dueMs, producers.neededFromMs());
             case SETTLING -> dueMs;
             case PROBING, SENDING_OFFSETS, COMMITTING, COMMIT_BACKOFF, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
@@ -140,6 +149,7 @@ final class Committer implements SteppedLoop {
             if (nowMs < producers.neededFromMs()) {
                 return;
             }
+            needsNewProducer = false;
             writer = producers.open();
         } catch (RuntimeException e) {
             queue.needAllCommitters();
@@ -158,6 +168,12 @@ final class Committer implements SteppedLoop {
     // ---- writing
 
     private void begin(long nowMs) {
+        if (needsNewProducer) {
+            queue.leave(number);
+            closeWriter();
+            state = State.CLOSED;
+            return;
+        }
         Bundle bundle = queue.take(number, nowMs);
         if (bundle == null) {
             return;

@@ -34,6 +34,12 @@ public interface Committers {
         // a task's own transactional id is closed by its next owner
     }
 
+    /**
+     * Replaces each producer once it has no transaction. A producer keeps asking for the topics that it has written, and so makes the
+     * brokers create those that are deleted.
+     */
+    void renewProducers();
+
     /** Returns whether committed output may wait behind a transaction that a committer has yet to end. */
     boolean mayHoldBackOutput();
 }

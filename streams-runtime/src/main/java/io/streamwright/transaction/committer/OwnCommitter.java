@@ -92,6 +92,10 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         call(() -> committer.reset(new ProducerUnusableException("task " + task + " has given up its producer")));
     }
 
+    void renewProducer() {
+        committer.renewProducer();
+    }
+
     private void call(Runnable action) {
         calls.add(action);
         signal.raise();

@@ -35,6 +35,7 @@ public final class SharedCommitters implements Committers {
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final List<ParkedIds.Sequence> ids = new ArrayList<>();
+    private final List<Committer> committers = new ArrayList<>();
     private final Signal fencingSignal = new Signal();
     private final DepartedInstances departed;
 
@@ -85,6 +86,7 @@ public final class SharedCommitters implements Committers {
             Signal signal = signals.get(number);
             var committer =
                     new Committer(number, own, resources, queue, openings, deletedInputs, stallLimit, signal::raise);
+            committers.add(committer);
             loops.start("committer-" + number, committer, signal);
         }
     }
@@ -116,6 +118,11 @@ public final class SharedCommitters implements Committers {
     @Override
     public Optional<String> exclusiveId(TaskId task) {
         return Optional.empty();
+    }
+
+    @Override
+    public void renewProducers() {
+        committers.forEach(Committer::renewProducer);
     }
 
     @Override
