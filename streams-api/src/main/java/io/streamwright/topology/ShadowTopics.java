@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * Names the topics of a shadow.
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 public record ShadowTopics(String id) {
     private static final String INFIX = "-streamwright-shadow";
     private static final String SUFFIX = "-copy";
+    private static final int MAX_NAME_LENGTH = 249;
 
     /** Returns empty unless the settings are those of a shadow. */
     public static Optional<ShadowTopics> of(StreamsConfig config) {
@@ -55,6 +57,16 @@ public record ShadowTopics(String id) {
     /** Returns the copy of an output. A copy keeps its name. */
     public String copyOf(String output) {
         return isCopy(output) ? output : mark() + "-" + output + SUFFIX;
+    }
+
+    /** Throws a {@link ConfigException} if the copy of an output cannot be created for the length of its name. */
+    public void checkLength(String output) {
+        int length = copyOf(output).length();
+        if (length > MAX_NAME_LENGTH) {
+            throw new ConfigException("the copy of output " + output + " would have a name of " + length
+                    + " characters, and a topic's has at most " + MAX_NAME_LENGTH
+                    + ". Shorten the shadow's application.id or the output's name by " + (length - MAX_NAME_LENGTH));
+        }
     }
 
     /** Returns the output for which a copy stands. Any other topic keeps its name. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +140,20 @@ public final class DeploymentImage {
         return steps.retirement;
     }
 
+    /** Throws if the application is retired, with a message that names its successor. */
+    public void refuseIfRetired(Function<String, RuntimeException> refusal) {
+        retirement().ifPresent(retirement -> {
+            throw refusal.apply(retirement.explain(applicationId));
+        });
+    }
+
+    /** Returns whether a switch has retired the application for this shadow. */
+    public boolean isRetiredFor(String shadow) {
+        return retirement()
+                .filter(retirement -> retirement.successor().equals(shadow))
+                .isPresent();
+    }
+
     public Optional<Entry.Drain> drain() {
         requireReadableSwitch();
         return request(Keys.DRAIN, Entry.Drain.class);
@@ -160,11 +175,19 @@ public final class DeploymentImage {
     }
 
     /** Returns the stage of a savepoint, if it was set or renewed since an earlier image. */
-    public Optional<Requests.Stage> stageSince(DeploymentImage earlier, long nowMs) {
+    public Optional<Requests.Stage> stageSince(DeploymentImage earlier) {
+        return pause().filter(any -> isRequestedSince(Keys.PAUSE, earlier))
+                .map(pause -> Requests.Stage.valueOf(pause.stage()));
+    }
+
+    /** Returns the stage of a savepoint, for a reader that has not seen its entry arrive. */
+    public Optional<Requests.Stage> stageAt(long nowMs) {
+        return pause().map(pause -> pause.stageAt(nowMs));
+    }
+
+    private Optional<Entry.Pause> pause() {
         requireReadable(Keys.PAUSE);
-        return request(Keys.PAUSE, Entry.Pause.class)
-                .filter(any -> isRequestedSince(Keys.PAUSE, earlier))
-                .map(pause -> pause.stageAt(nowMs));
+        return request(Keys.PAUSE, Entry.Pause.class);
     }
 
     private boolean isRequestedSince(String key, DeploymentImage earlier) {

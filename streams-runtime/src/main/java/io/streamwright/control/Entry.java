@@ -390,7 +390,8 @@ public sealed interface Entry {
 
         public String explain(String applicationId) {
             return "application " + applicationId + " is retired, and " + successor
-                    + " has its outputs. Remove its instances. To go back to its code, run that under a new application.id with shadow.of="
+                    + " has its outputs. Remove the retired instances, and give commands the settings of " + successor
+                    + ". To go back to the retired code, run that under a new application.id with shadow.of="
                     + successor + ", and switch again";
         }
 

@@ -106,6 +106,7 @@ public final class ApplicationDrain {
             return;
         }
         KnownIds.require(application, settings.bootstrapServers(), "drained");
+        application.checkRole();
         throw new IllegalArgumentException("no instance of application " + application.id()
                 + " runs, so nothing would empty its topics. Start it, and drain it then");
     }
@@ -136,9 +137,6 @@ public final class ApplicationDrain {
     /** Refuses an application whose drain only a switch may end. */
     private static DeploymentImage imageOf(StoppedApplication application) {
         DeploymentImage image = application.readImage();
-        image.retirement().ifPresent(retirement -> {
-            throw new IllegalArgumentException(retirement.explain(application.id()));
-        });
         if (image.cutFor(application.id()).isPresent()) {
             application.requireNoSwitch();
         }

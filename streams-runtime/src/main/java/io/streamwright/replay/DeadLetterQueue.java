@@ -45,7 +45,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -106,7 +105,12 @@ public final class DeadLetterQueue {
      *     errors.dead.letter.queue.topic.name} and client settings
      */
     public static DeadLetterQueue of(Map<?, ?> settings) {
-        return new DeadLetterQueue(new StreamsConfig(settings), Logs::open, LOG::info, LOG::warn, Set.of());
+        var config = new StreamsConfig(settings);
+        BiFunction<String, Map<String, ?>, LogClient> existing = (address, clients) -> {
+            StoppedApplication.requireLog(config, "found");
+            return Logs.open(address, clients);
+        };
+        return new DeadLetterQueue(config, existing, LOG::info, LOG::warn, Set.of());
     }
 
     /** Like {@link #of(Map)}, for an application that was given its log provider. */
@@ -129,9 +133,10 @@ public final class DeadLetterQueue {
         return new DeadLetterQueue(settings, logs, progress, warnings, Sets.union(accepted, Set.of(name)));
     }
 
-    /** Passes all dead letters to a visitor, partition by partition. The application may run. */
+    /** Passes all dead letters to a visitor, partition by partition. The application may run, or be retired. */
     public void forEach(Consumer<DeadLetter> visitor) {
-        try (StoppedApplication application = open()) {
+        try (StoppedApplication application = open().acceptingRetired(true)) {
+            application.noteOnRole().ifPresent(progress);
             var scan = new DeadLetterScan(
                     application,
                     application.writtenFor(topic, settings),
@@ -175,9 +180,7 @@ public final class DeadLetterQueue {
             application.requireWholeState();
             // Opening the writer decides the last transaction of any other replay, so it precedes reading its entries.
             try (TransactionalWriter writer = application.openWriter()) {
-                application.requireWholeState().retirement().ifPresent(retirement -> {
-                    throw new InvalidConfigurationException(retirement.explain(application.id()));
-                });
+                application.requireWholeState();
                 return replay(application, writer, filter);
             }
         } catch (ApiException failure) {
@@ -318,7 +321,7 @@ public final class DeadLetterQueue {
 
     /** Omits the application id, which would claim the directory of an embedded log. */
     private StoppedApplication open() {
-        StoppedApplication.requireLog(settings, "found");
+
         return StoppedApplication.open(
                 settings,
                 (address, clients) -> logs.apply(

@@ -21,6 +21,7 @@ record InspectedInstance(
         Topology topology,
         StreamsConfig config,
         Supplier<InstanceStatus> statusSource,
+        Supplier<ApplicationRole> roleSource,
         Supplier<Map<MetricName, ? extends Metric>> metricsSource,
         Supplier<Optional<RunningApp>> running,
         KeyLookup keys,
@@ -51,6 +52,11 @@ record InspectedInstance(
     @Override
     public SortedMap<String, String> settings() {
         return config.displayedSettings();
+    }
+
+    @Override
+    public ApplicationRole role() {
+        return roleSource.get();
     }
 
     @Override

@@ -62,6 +62,11 @@ public interface Inspector extends AutoCloseable {
         /** Returns the same as {@code StreamsApp.status()}, without blocking. */
         InstanceStatus status();
 
+        /** Returns the same as {@code StreamsApp.role()}. */
+        default ApplicationRole role() {
+            return ApplicationRole.UNKNOWN;
+        }
+
         /** Returns the same as {@code StreamsApp.metrics()}. */
         Map<MetricName, ? extends Metric> metrics();
 

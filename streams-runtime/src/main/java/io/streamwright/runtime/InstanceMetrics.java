@@ -44,6 +44,17 @@ final class InstanceMetrics {
                 "drained",
                 "1 while a drain keeps the instance from reading its input, and otherwise 0",
                 () -> vitals.isDrained().getAsBoolean() ? 1 : 0);
+        Supplier<ApplicationRole> role = vitals.role();
+        instance.gauge(
+                "role", "The role of the application in words", () -> role.get().toString());
+        instance.gauge(
+                "shadow",
+                "1 while the application is a shadow, and otherwise 0",
+                () -> role.get().isShadow() ? 1 : 0);
+        instance.gauge(
+                "retired",
+                "1 once a switch has retired the application, and otherwise 0",
+                () -> role.get().isRetired() ? 1 : 0);
         instance.gauge("alive-stream-threads", "The number of running threads", vitals.threads()::getAsInt);
         instance.value(
                 "failed-stream-threads",
@@ -92,5 +103,10 @@ final class InstanceMetrics {
     }
 
     /** Suppliers of an application's state, its running threads and its calls of the uncaught exception handler. */
-    record Vitals(Supplier<String> state, IntSupplier threads, LongSupplier uncaught, BooleanSupplier isDrained) {}
+    record Vitals(
+            Supplier<String> state,
+            IntSupplier threads,
+            LongSupplier uncaught,
+            BooleanSupplier isDrained,
+            Supplier<ApplicationRole> role) {}
 }

@@ -111,10 +111,10 @@ final class InstanceStart {
         var parts = new InstanceParts(verified, joined, engine, standbys, workers, followers);
         startPeriodicJobs(parts, diskSpace);
         logStart(layout.current());
-        return new RunningApp(
-                parts,
-                threads.global(),
-                () -> topics.logLimitations(layout.current(), verified.isShadow(), member.failoverTimeoutMs() > 0));
+        return new RunningApp(parts, threads.global(), () -> {
+            topics.logExpiringRecords();
+            topics.logLimitations(layout.current(), verified.isShadow(), member.failoverTimeoutMs() > 0);
+        });
     }
 
     private Verified checkDeployment(LayoutTracker layout, Optional<ShadowStart> shadow) {
@@ -291,7 +291,13 @@ final class InstanceStart {
                 engine.repartitionTopics(),
                 services.board(),
                 services.clock(),
-                workers::wakeup);
+                workers::wakeup,
+                engine.writers().committers()::renewProducers);
+        services.board()
+                .role(
+                        verified.isShadow()
+                                ? ApplicationRole.shadowOf(config.getString(StreamsConfig.SHADOW_OF_CONFIG))
+                                : ApplicationRole.PRODUCTION);
         requests.start(verified.deployment().image(), untracedLoops(verified));
         return new Followers(requests, original);
     }
@@ -308,7 +314,7 @@ final class InstanceStart {
     private void logStart(TaskLayout layout) {
         LOG.info(
                 "application {} starts tasks={} log={} state.dir={} threads={} stores={} internal.topics={}"
-                        + " commit.interval.ms={} transaction.timeout.ms={} state.memory.max.bytes={} heap.max.bytes={}",
+                        + " commit.interval.ms={} transaction.timeout.ms={} state.memory.max.bytes={} heap.max.bytes={} role={}",
                 settings.applicationId(),
                 layout.tasks().size(),
                 settings.logAddress(),
@@ -319,7 +325,8 @@ final class InstanceStart {
                 settings.task().commitIntervalMs(),
                 settings.task().transactionTimeoutMs(),
                 settings.task().stateMemoryMaxBytes(),
-                Runtime.getRuntime().maxMemory());
+                Runtime.getRuntime().maxMemory(),
+                services.board().role());
         LOG.info("application {} has the settings {}", settings.applicationId(), config.displayedSettings());
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param state the name of the instance's {@code StreamsApp.State}
  * @param liveness fails once the instance has stopped or is stopping because of an error, so that only a restart helps
  * @param readiness also fails while the instance starts, restores, waits for assigned tasks, or closes, and while
- *     a task has had work and no commit for too long
+ *     a task has had work and no commit for too long. It fails for good once the application is {@linkplain ApplicationRole retired}
  * @param tasks the local tasks in id order, after the global stores' if there are any
  * @param errors the most recent errors, oldest first
  */

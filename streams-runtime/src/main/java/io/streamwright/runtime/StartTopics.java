@@ -11,6 +11,7 @@ import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RepairMark;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
@@ -108,7 +109,7 @@ final class StartTopics {
 
     /** Creates a shadow's copies of the outputs. Returns the shadow's further steps, unless it has taken over. */
     Optional<ShadowStart> createCopies() {
-        Optional<ShadowStart> following = shadow.filter(start -> !steps.call("look up the history", start::isLive));
+        Optional<ShadowStart> following = shadow.filter(start -> steps.call("look up the history", start::follows));
         shadow.ifPresent(start -> steps.run(
                 "create the copies of the outputs",
                 following.isPresent() ? start::createCopies : start::createReadCopies));
@@ -199,6 +200,16 @@ final class StartTopics {
                 log.forBookkeeping().topics(), services.settings().extraRetentionMs());
         purge.addChangelogs(steps.call(
                 "check the changelogs of windows", () -> changelogs.prepare(services.topology(), applicationId)));
+    }
+
+    /** Warns if retention deletes what the engine has recorded. The start does not depend on these lookups. */
+    void logExpiringRecords() {
+        try {
+            ExpiringRecords.findings(log.forBookkeeping().topics(), applicationId)
+                    .forEach(LOG::warn);
+        } catch (RuntimeException failure) { // also that of a log which is closed meanwhile
+            LOG.warn("it is not known whether the engine's topics are compacted: {}", failure.toString());
+        }
     }
 
     /** Says which optional features are off for lack of topics or ACLs. */

@@ -197,7 +197,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 () -> lifecycle.state().name(),
                 this::aliveThreads,
                 lifecycle::uncaughtCount,
-                () -> board.orders().isDrained());
+                () -> board.orders().isDrained(),
+                board::role);
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);
@@ -326,6 +327,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 topology,
                 config,
                 this::status,
+                board::role,
                 this::metrics,
                 this::running,
                 keys,
@@ -506,6 +508,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                     ? List.of(metrics.withClients())
                     : List.of(metrics.withClients(), starting);
         });
+    }
+
+    /** Returns whether the application is in production, a shadow or retired. Works in every state, and does not block. */
+    public ApplicationRole role() {
+        return board.role();
     }
 
     /**

@@ -59,7 +59,9 @@ public record Wait(Kind kind, String sentence) {
         /** The task sends the rows of its tables to new operators, or applies forwarded edits, before it takes input. */
         FILL,
         /** The application is drained, and reads no input until it is resumed. */
-        DRAINED
+        DRAINED,
+        /** A switch has retired the application, which never reads input again. */
+        RETIRED
     }
 
     @Override

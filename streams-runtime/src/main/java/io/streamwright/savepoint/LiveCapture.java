@@ -16,7 +16,6 @@ import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.GroupReading;
 import io.streamwright.control.Origin;
 import io.streamwright.control.OutputEnds;
-import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.Requests;
 import io.streamwright.control.Requests.Stage;
 import io.streamwright.log.LogErrors;
@@ -120,7 +119,7 @@ final class LiveCapture {
         this.application = application;
         this.topics = application.log().topics();
         this.instances = instances;
-        this.configuredOutputs = RecordedTopics.outputsIn(settings);
+        this.configuredOutputs = application.sideOutputs(settings);
         this.draft = draft;
         this.copy = copy;
         this.time = time;

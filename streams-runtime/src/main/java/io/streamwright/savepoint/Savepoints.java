@@ -10,6 +10,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.RunningInstances;
 import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.OutputEnds;
 import io.streamwright.control.RepairMark;
@@ -47,12 +48,15 @@ public final class Savepoints {
     private final StreamsConfig settings;
     private final Optional<LogProvider> provider;
     private final Consumer<String> progress;
+    private final boolean savesRetired;
 
-    private Savepoints(StreamsConfig settings, Optional<LogProvider> provider, Consumer<String> progress) {
+    private Savepoints(
+            StreamsConfig settings, Optional<LogProvider> provider, Consumer<String> progress, boolean savesRetired) {
         settings.checkApplicationId();
         this.settings = settings;
         this.provider = provider;
         this.progress = progress;
+        this.savesRetired = savesRetired;
     }
 
     /**
@@ -61,24 +65,29 @@ public final class Savepoints {
      * @param settings the application's: {@code application.id}, {@code bootstrap.servers}, {@code replication.factor} and client settings
      */
     public static Savepoints of(Map<?, ?> settings) {
-        return new Savepoints(new StreamsConfig(settings), Optional.empty(), LOG::info);
+        return new Savepoints(new StreamsConfig(settings), Optional.empty(), LOG::info, /* savesRetired= */ false);
     }
 
     /** Like {@link #of(Map)}, for an application that was given its log provider. */
     public static Savepoints of(Map<?, ?> settings, LogProvider provider) {
-        return new Savepoints(new StreamsConfig(settings), Optional.of(provider), LOG::info);
+        return new Savepoints(new StreamsConfig(settings), Optional.of(provider), LOG::info, /* savesRetired= */ false);
     }
 
     /** Returns a copy that reports its progress in lines of text, instead of logging it. */
     public Savepoints withProgress(Consumer<String> listener) {
-        return new Savepoints(settings, provider, listener);
+        return new Savepoints(settings, provider, listener, savesRetired);
+    }
+
+    /** Returns a copy whose {@link #create} also saves an application that a switch has retired. */
+    public Savepoints savingRetired() {
+        return new Savepoints(settings, provider, progress, /* savesRetired= */ true);
     }
 
     /**
      * Writes the application's stores, offsets, event time and unread internal records to a new directory. It changes no topic
      * but that of the history, where it notes which dead letters the state includes. A running application pauses briefly.
      *
-     * @throws IllegalArgumentException if no such application has run
+     * @throws IllegalArgumentException if no such application has run, or if it is retired
      * @throws SavepointException if the directory has files or cannot be written, or if an instance does not pause
      */
     public Savepoint create(Path directory) {
@@ -90,14 +99,31 @@ public final class Savepoints {
             StoppedApplication.requireLog(settings, "saved");
         }
         try (var draft = new DraftDirectory(directory);
-                StoppedApplication application =
-                        StoppedApplication.openEvenIfRunning(settings, provider.orElseGet(Logs::installed))) {
+                StoppedApplication application = StoppedApplication.openEvenIfRunning(
+                                settings, provider.orElseGet(Logs::installed))
+                        .acceptingRetired(savesRetired)) {
+            if (savesRetired) {
+                refuseIfClearedUp(application);
+            }
             KnownIds.require(application, settings.bootstrapServers(), "saved");
             try (GroupMembership membership = application.joinIfStopped()) {
                 Manifest manifest =
                         membership == null ? saveRunning(application, draft, time) : saveStopped(application, draft);
                 return new Savepoint(draft.commit(manifest), manifest);
             }
+        }
+    }
+
+    private static void refuseIfClearedUp(StoppedApplication application) {
+        DeploymentImage image = application.readImage();
+        Set<String> internal = image.deployment()
+                .topics()
+                .map(topics -> topics.internal().keySet())
+                .orElse(Set.of());
+        Set<String> deleted = Sets.difference(internal, Inventory.topicsOf(application.partitionsOf(internal)));
+        if (!deleted.isEmpty()) {
+            image.refuseIfRetired(retired -> new SavepointException(
+                    "topics " + deleted + " are deleted, so the state cannot be saved: " + retired));
         }
     }
 

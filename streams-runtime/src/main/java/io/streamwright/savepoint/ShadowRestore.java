@@ -66,6 +66,7 @@ final class ShadowRestore {
                     && !names.isCopy(input)
                     && (intermediate.contains(input)
                             || manifest.recorded().outputs().contains(input))) {
+                names.checkLength(savedNames.declaredName(input));
                 copies.put(input, names.copyOf(savedNames.declaredName(input)));
             } else if (!isShadow && savedNames.isCopy(input) && !(wasShadow && names.isCopy(input))) {
                 check.refuse("the savepoint is of a shadow that reads its copy " + input

@@ -126,6 +126,8 @@ public final class ShadowComparison {
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
         try (LogClient log = logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
+            StoppedApplication application = StoppedApplication.target(names.id(), log);
+            application.checkRole();
             if (settings.getString(StreamsConfig.SHADOW_OF_CONFIG) != null) {
                 awaitFirstStart(log, names, time, progress);
             }
@@ -135,7 +137,7 @@ public final class ShadowComparison {
                     "application %s has taken over from %s, so there is nothing to compare",
                     names.id(),
                     shadow.original());
-            var application = new StoppedApplication(names.id(), log);
+            StoppedApplication.target(shadow.original(), log).checkRole();
             var lag = new LagWait(application, shadow, time, progress);
             lag.awaitShadow(); // a shadow that is far behind would leave most keys undecided
             Set<String> outputs = outputs(log.topics().names(), names);

@@ -135,6 +135,7 @@ public final class ShadowSwitch {
         long timeoutMs = TimeUnit.MILLISECONDS.convert(timeout);
         try (StoppedApplication application = open(settings);
                 StoppedApplication other = ofOriginal.map(this::open).orElse(null)) {
+            application.checkRole();
             ShadowRecord record = ShadowRecord.require(application.log(), new ShadowTopics(application.id()));
             var followed = new StoppedApplication(record.original(), (other == null ? application : other).log());
             try (var shadow = new Party(application, settings, logs(), time, timeoutMs, options.progress());

@@ -10,6 +10,7 @@ import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
@@ -106,6 +107,9 @@ final class SwitchCheck {
             check.refuse("the shadow is drained, and cannot catch up. Resume it");
         }
         check.conclude();
+        List.of(original, shadow)
+                .forEach(party ->
+                        ExpiringRecords.findings(party.topics(), party.id()).forEach(check::refuse));
         checkRunning(original);
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();

@@ -1,5 +1,5 @@
 /**
- * Public API: compares the outputs of a shadow with those of its original.
+ * Public API: compares the outputs of a shadow with those of its original, switches to it, and clears up afterwards.
  *
  * <p>Runs on the caller's thread.
  */

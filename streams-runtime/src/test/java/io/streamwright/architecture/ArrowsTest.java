@@ -106,7 +106,7 @@ final class ArrowsTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                    "io\\.streamwright\\.runtime\\.(?!(AppProgress|ErrorEvent|InstanceStatus|TaskReport|Wait)\\b)[A-Z].*");
+                    "io\\.streamwright\\.runtime\\.(?!(ApplicationRole|AppProgress|ErrorEvent|InstanceStatus|TaskReport|Wait)\\b)[A-Z].*");
 
     @ArchTest
     static final ArchRule partsOfTheDsl_haveNoCycle =

@@ -189,14 +189,14 @@ final class DeploymentImageTest {
         DeploymentImage image = image();
 
         assertThat(image.role()).isEqualTo(Role.PRODUCTION);
-        assertThatIllegalArgumentException().isThrownBy(() -> image.stageSince(NONE, 0));
+        assertThatIllegalArgumentException().isThrownBy(() -> image.stageAt(0));
     }
 
     @Test
     void unknownStageHasExpired_countsAsEnded() {
         add(Keys.PAUSE, "FUTURE 0");
 
-        assertThat(image().stageSince(NONE, Requests.ANNOUNCEMENT_MS + 1)).contains(Requests.Stage.ENDED);
+        assertThat(image().stageAt(Requests.ANNOUNCEMENT_MS + 1)).contains(Requests.Stage.ENDED);
     }
 
     @Test
@@ -206,9 +206,9 @@ final class DeploymentImageTest {
         DeploymentImage paused = image();
 
         add(CUT);
-        assertThat(image().stageSince(paused, 0)).isEmpty();
+        assertThat(image().stageSince(paused)).isEmpty();
         add(pause);
-        assertThat(image().stageSince(paused, 0)).contains(Requests.Stage.PAUSED);
+        assertThat(image().stageSince(paused)).contains(Requests.Stage.PAUSED);
     }
 
     @Test
@@ -264,7 +264,7 @@ final class DeploymentImageTest {
             case STORES -> image.deployment().stores();
             case APPLICATION -> image.deployment().others();
             case REQUESTS ->
-                List.of(image.role(), image.retirement(), image.drain(), image.stageSince(NONE, 0), image.hasWitness());
+                List.of(image.role(), image.retirement(), image.drain(), image.stageAt(0), image.hasWitness());
             case HISTORY -> image.events();
         };
     }

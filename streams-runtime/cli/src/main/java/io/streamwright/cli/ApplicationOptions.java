@@ -3,6 +3,7 @@ package io.streamwright.cli;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.savepoint.SavepointException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.common.config.ConfigDef;
@@ -39,6 +40,14 @@ final class ApplicationOptions {
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, log.address());
         removeClasses(settings);
         return settings;
+    }
+
+    /** Returns the settings of another user of the same log. */
+    Properties settingsIn(Path file, String defaultId) {
+        var other = new ApplicationOptions();
+        other.log.configFile = Optional.of(file);
+        other.log.address = log.address;
+        return other.settings(Optional.of(defaultId));
     }
 
     /** Removes handlers and serdes, which are classes of the application that this process lacks. */

@@ -50,8 +50,9 @@ final class CheckCommand implements Callable<Integer> {
         ApplicationOptions.explaining(() -> {
             var settings = new StreamsConfig(application.settings(Optional.empty()));
             settings.checkApplicationId();
-            try (var target = new StoppedApplication(
+            try (StoppedApplication target = StoppedApplication.target(
                     settings.getString(StreamsConfig.APPLICATION_ID_CONFIG), application.log.open())) {
+                target.noteOnRole().ifPresent(out::println);
                 var check = new ClusterCheck(target, settings, inputs, outputs);
                 results.addAll(check.ofProcessing());
                 results.addAll(check.ofCommands());

@@ -1,6 +1,7 @@
 package io.streamwright.cli;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.log.LogClient;
@@ -46,8 +47,12 @@ final class LagCommand implements Runnable {
                         () -> Optional.ofNullable(options.settings().getProperty(StreamsConfig.APPLICATION_ID_CONFIG)))
                 .map(String::strip);
         try (LogClient log = options.open()) {
+
             Table table = new Table("GROUP", "TOPIC", "PARTITION", "COMMITTED", "STABLE-OFFSET", "LAG");
             for (String id : new TreeSet<>(selected.map(Set::of).orElseGet(log.topics()::groupIds))) {
+                StoppedApplication application =
+                        StoppedApplication.target(id, log).acceptingRetired(selected.isEmpty());
+                ApplicationOptions.explaining(() -> application.noteOnRole().ifPresent(streams.err()::println));
                 Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(id);
                 if (selected.isPresent() && committed.isEmpty()) {
                     throw new UsageException(id + " has no committed offsets"

@@ -52,10 +52,14 @@ final class SavepointCommand {
             description = "A running application pauses briefly.")
     void create(
             @Parameters(paramLabel = "SAVEPOINT", description = DIRECTORY) Path directory,
-            @Mixin ApplicationOptions application) {
-        explaining(() -> describe(Savepoints.of(application.settings(Optional.empty()))
-                .withProgress(streams.err()::println)
-                .create(directory)));
+            @Mixin ApplicationOptions application,
+            @Option(names = "--retired", description = "Save it even if a switch has retired it.")
+                    boolean savesRetired) {
+        explaining(() -> {
+            Savepoints tool =
+                    Savepoints.of(application.settings(Optional.empty())).withProgress(streams.err()::println);
+            describe((savesRetired ? tool.savingRetired() : tool).create(directory));
+        });
     }
 
     @Command(header = "Checks the files of a savepoint, and prints its stores and offsets.")

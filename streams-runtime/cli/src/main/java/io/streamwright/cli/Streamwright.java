@@ -21,8 +21,6 @@ public final class Streamwright {
     public static int run(StandardStreams streams, String... args) {
         CommandLine root = new CommandLine(new Streamwright());
         logCommands(streams).forEach(root::addSubcommand);
-        root.addSubcommand(new CompareCommand(streams));
-        root.addSubcommand(new SwitchCommand(streams));
         root.addSubcommand(new DeadLettersCommand(streams));
         return Launcher.run(root.addSubcommand(new ResetCommand(streams)), streams, args);
     }
@@ -40,6 +38,9 @@ public final class Streamwright {
                 new DrainCommand(streams),
                 new ResumeCommand(streams),
                 new RescaleCommand(streams),
+                new CompareCommand(streams),
+                new SwitchCommand(streams),
+                new ClearUpCommand(streams),
                 new BackupCommand(streams),
                 new RepairCommand(streams));
     }

@@ -73,10 +73,7 @@ final class SwitchCommand implements Runnable {
                     .accepting(accepted)
                     .withProgress(streams.err()::println);
             if (originalFile.isPresent()) {
-                var original = new ApplicationOptions();
-                original.log.configFile = originalFile;
-                original.log.address = application.log.address;
-                tool = tool.withOriginalSettings(original.settings(Optional.of(id)));
+                tool = tool.withOriginalSettings(application.settingsIn(originalFile.get(), id));
             }
             if (dryRun) {
                 tool.plan().forEach(streams.out()::println);
@@ -91,7 +88,7 @@ final class SwitchCommand implements Runnable {
                 streams.out()
                         .println("application " + id
                                 + (tool.run(Duration.ofSeconds(timeoutSeconds))
-                                        ? " is live. Stop the original's instances"
+                                        ? " is live. Stop the original's instances, point your backups at this id, and run streamwright clear-up"
                                         : " has taken over already"));
             }
         });

@@ -60,6 +60,12 @@ final class CompareCommandTest {
         assertThat(execute(0, "switch --cancel --application-id next")).contains("no unfinished switch");
         assertThat(execute(2, compare + "shop")).contains("Name the shadow");
         assertThat(execute(2, compare + "next --topic typo")).contains("Choose among [out]");
+        assertThat(execute(0, "lag")).contains("application next is a shadow");
+        assertThat(execute(2, "clear-up --application-id shop")).contains("is in production");
+        assertThat(execute(0, "clear-up --application-id next --dry-run")).contains("delete group next", "dry run");
+        assertThat(execute(0, "clear-up --application-id next")).contains("delete group next", "cleared up");
+        assertThat(execute(0, "topics list")).doesNotContain("next");
+        assertThat(execute(0, "clear-up --application-id next")).contains("nothing to clear up");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.CommitResult;
@@ -51,10 +52,27 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
 
-/** A tool's connection to the log of an application. Confined to one thread. */
-public record StoppedApplication(String id, LogClient log) implements AutoCloseable {
+/**
+ * A tool's connection to the log of an application. Confined to one thread.
+ *
+ * <p><b>Rule: no command works on a retired application unless it says so.</b> Each command reads the image or opens the writer before it
+ * acts, and both then fail with the name of the successor.
+ *
+ * @param mayBeRetired whether the command has said so
+ */
+public record StoppedApplication(String id, LogClient log, boolean mayBeRetired) implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MS = 100;
+
+    /** Refers to an application other than the command's own, which may be retired. */
+    public StoppedApplication(String id, LogClient log) {
+        this(id, log, /* mayBeRetired= */ true);
+    }
+
+    /** Refers to the application that a command works on, over an open connection. */
+    public static StoppedApplication target(String id, LogClient log) {
+        return new StoppedApplication(id, log, /* mayBeRetired= */ false);
+    }
 
     /** Refuses the address of a missing embedded log, which opening would create. */
     public static void requireLog(StreamsConfig settings, String participle) {
@@ -70,7 +88,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         Map<String, Object> clients = new HashMap<>(settings.originals());
         // A static member id would replace a running instance instead of detecting it.
         clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
-        return new StoppedApplication(
+        return target(
                 settings.getString(StreamsConfig.APPLICATION_ID_CONFIG),
                 logs.apply(settings.bootstrapServers(), clients));
     }
@@ -87,11 +105,38 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         });
     }
 
+    /** Returns a view of the same connection that accepts a retired application, or does not. */
+    public StoppedApplication acceptingRetired(boolean accepts) {
+        return new StoppedApplication(id, log, accepts);
+    }
+
+    /** Applies the rule early, where another refusal would hide the cause. */
+    public void checkRole() {
+        checked(deploymentTopic().readIfAllowed());
+    }
+
+    private DeploymentImage checked(DeploymentImage image) {
+        if (!mayBeRetired) {
+            image.refuseIfRetired(IllegalArgumentException::new);
+        }
+        return image;
+    }
+
+    /** Returns a sentence about the role, unless the application is in production or the ACLs hide that. */
+    public Optional<String> noteOnRole() {
+        DeploymentImage image = checked(deploymentTopic().readIfAllowed());
+        if (image.role() == DeploymentImage.Role.SHADOW && image.presence() != DeploymentImage.Presence.HIDDEN) {
+            return Optional.of("application " + id + " is a shadow, and writes only copies of its outputs");
+        }
+        return image.retirement().map(retirement -> "application " + id + " is retired for " + retirement.successor());
+    }
+
     /** Joins the group, which keeps instances from starting. */
     public GroupMembership join(String participle) {
         try {
             return log.join(id);
         } catch (GroupMaxSizeReachedException running) {
+            checkRole();
             throw new GroupMaxSizeReachedException(
                     "application " + id + " cannot be " + participle + " while it runs: " + running.getMessage());
         }
@@ -115,7 +160,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
     }
 
     public DeploymentImage readImage() {
-        return deploymentTopic().read();
+        return checked(deploymentTopic().read());
     }
 
     /** Returns the topic that the application writes now for one of its outputs. */
@@ -124,6 +169,15 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
                 .filter(names -> !readImage().isLive())
                 .map(names -> names.copyOf(output))
                 .orElse(output);
+    }
+
+    /** Returns the topics that the application writes now for dead letters and late records. */
+    public Set<String> sideOutputs(StreamsConfig config) {
+        Set<String> configured = RecordedTopics.outputsIn(config);
+        return ShadowTopics.of(config)
+                .filter(names -> deploymentTopic().readIfAllowed().isLive())
+                .map(names -> configured.stream().map(names::declaredName).collect(Collectors.toSet()))
+                .orElse(configured);
     }
 
     /** Refuses an application whose repair has not finished, and returns the image of any other. */
@@ -139,7 +193,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
     /** Keeps a command from fencing a switch while the outputs are silent, and from changing the state that it has compared. */
     public void requireNoSwitch() {
         // The command's own check names a missing ACL, with all others.
-        DeploymentImage image = deploymentTopic().readIfAllowed();
+        DeploymentImage image = checked(deploymentTopic().readIfAllowed());
         image.drain()
                 .flatMap(Entry.Drain::cut)
                 .filter(cut -> image.retirement().isEmpty())

@@ -18,9 +18,7 @@ record RoleCheck(StreamsConfig config, DeploymentImage image, LogTopics topics) 
     /** Returns the topics to record, given those that follow from the topology and the settings. */
     RecordedTopics verify(Set<String> existing, RecordedTopics own) {
         var names = new ShadowTopics(config.applicationId());
-        image.retirement().ifPresent(retirement -> {
-            throw new IncompatibleDeploymentException(retirement.explain(names.id()));
-        });
+        image.refuseIfRetired(IncompatibleDeploymentException::new);
         Set<String> readCopies = image.isLive() ? copiesStillRead(names, image.deployment(), own) : Set.of();
         boolean needsSetting = !image.isLive() || !readCopies.isEmpty();
         if (needsSetting

@@ -21,6 +21,7 @@ public record Copies(ShadowTopics names, TopicCreation creation) {
 
     /** Creates the copy of an output unless it exists. Returns false if neither exists. */
     public boolean create(String output) {
+        names.checkLength(output);
         LogTopics topics = creation.topics();
         String copy = names.copyOf(output);
         if (!topics.partitionCounts(Set.of(copy)).isEmpty()) {

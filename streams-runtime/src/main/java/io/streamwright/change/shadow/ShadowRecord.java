@@ -35,6 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record ShadowRecord(String original, Beginning beginning, Set<String> inputs, Set<String> formerInputs) {
     private static final String RESTORED = "restored";
+    private static final String GIVEN_UP = "given-up";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public ShadowRecord {
@@ -109,8 +110,17 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                 Set.of());
     }
 
+    /** Returns the record that keeps a shadow from starting while its topics are being deleted. */
+    public static ShadowRecord givenUp(String original) {
+        return parse("of=" + original + "\nrewind=" + GIVEN_UP);
+    }
+
+    public boolean isGivenUp() {
+        return beginning.rewind.equals(GIVEN_UP);
+    }
+
     public boolean hasStarted() {
-        return !beginning.rewind.equals(RESTORED);
+        return !beginning.rewind.equals(RESTORED) && !isGivenUp();
     }
 
     public void appendTo(TransactionalWriter writer, ShadowTopics names, long nowMs) {

@@ -84,9 +84,34 @@ public final class ShadowStart {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a switch has made the shadow live. It then needs neither its record nor its original. */
-    public boolean isLive() {
-        return ownImage().isLive();
+    /**
+     * Returns whether the application still follows its original. Once it is live, it needs neither that nor its record. Call it before
+     * any topic is created.
+     *
+     * @throws IncompatibleDeploymentException if it would never write anything, or has lost state
+     */
+    public boolean follows() {
+        DeploymentImage own = ownImage();
+        own.refuseIfRetired(IncompatibleDeploymentException::new);
+        if (own.isLive()) {
+            return false;
+        }
+        if (ShadowRecord.read(log, names).filter(ShadowRecord::isGivenUp).isPresent()) {
+            throw refusal(
+                    "it was given up, and is partly deleted. Run streamwright clear-up again, or use a new application.id");
+        }
+        DeploymentImage ofOriginal = new DeploymentTopic(log, original).readIfAllowed();
+        if (!ofOriginal.isRetiredFor(names.id())) {
+            ofOriginal.refuseIfRetired(this::refusal);
+            return true;
+        }
+        own = ownImage(); // its cut has preceded the retirement, but perhaps not the first reading
+        if (!own.isLive() && own.cutFor(names.id()).isEmpty()) {
+            throw refusal("it has taken over from that application, but topic " + DeploymentTopic.nameFor(names.id())
+                    + " has lost the record of the switch. Make sure that this topic is compacted, delete topic "
+                    + names.mark() + ", and remove shadow.of");
+        }
+        return !own.isLive();
     }
 
     /** Creates the copies that the topology reads, which are the only ones that a live application writes. */
@@ -96,6 +121,8 @@ public final class ShadowStart {
 
     /** Creates the copies of the known outputs. The layout needs those that the shadow reads. */
     public void createCopies() {
+        outputs.forEach(names::checkLength); // so that a refusal leaves none behind
+
         for (String output : outputs) {
             if (!copies.create(output)) {
                 LOG.warn(

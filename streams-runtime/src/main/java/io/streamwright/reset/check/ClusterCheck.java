@@ -13,6 +13,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
@@ -71,7 +72,7 @@ public record ClusterCheck(
                         recorded.globals(),
                         inventory.map(Inventory::inputs).orElse(Set.of()))
                 .forEach(topic -> needExisting(check, topic, READ));
-        Iterables.concat(outputs, recorded.outputs(), RecordedTopics.outputsIn(settings))
+        Iterables.concat(outputs, recorded.outputs(), application.sideOutputs(settings))
                 .forEach(topic -> needExisting(check, topic, WRITE));
         for (String topic : recorded.internal().keySet()) {
             check.need(topic, READ, WRITE);
@@ -120,6 +121,8 @@ public record ClusterCheck(
             found.summary().forEach(feature -> check.refuse("off: " + feature));
             found.hazards().forEach(hazard -> check.refuse("WARNING: " + hazard));
         }
+        ExpiringRecords.findings(creation.topics(), application.id())
+                .forEach(finding -> check.refuse("WARNING: " + finding));
         return resultOf("using all optional features", check, List.of());
     }
 

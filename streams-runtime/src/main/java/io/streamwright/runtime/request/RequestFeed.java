@@ -7,6 +7,7 @@ import io.streamwright.control.Requests;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
+import io.streamwright.runtime.ApplicationRole;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.status.StatusBoard;
 import java.util.Optional;
@@ -29,8 +30,9 @@ public final class RequestFeed implements ImageFollower.Listener {
     private final StatusBoard board;
     private final Clock clock;
     private final Runnable onChange;
+    private final Runnable onTakeOver;
 
-    private boolean isRetired;
+    private boolean isFollowing;
     private long announcedUntilMs = Long.MIN_VALUE;
 
     // Volatile: read by the status thread.
@@ -40,6 +42,7 @@ public final class RequestFeed implements ImageFollower.Listener {
      * Creates a feed that has given no order.
      *
      * @param onChange wakes the workers
+     * @param onTakeOver runs when the instance of a shadow has written its last copy
      */
     public RequestFeed(
             LogClient log,
@@ -47,13 +50,15 @@ public final class RequestFeed implements ImageFollower.Listener {
             Set<String> internalTopics,
             StatusBoard board,
             Clock clock,
-            Runnable onChange) {
+            Runnable onChange,
+            Runnable onTakeOver) {
         this.log = log;
         this.applicationId = applicationId;
         this.internalTopics = internalTopics;
         this.board = board;
         this.clock = clock;
         this.onChange = onChange;
+        this.onTakeOver = onTakeOver;
     }
 
     /** Applies the image that the instance has read at its start, and follows the topic from there. Call it before any task opens. */
@@ -70,21 +75,32 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     @Override
     public void onImage(DeploymentImage before, DeploymentImage image) {
-        if (image.isLive() && !before.isLive()) { // before the drain, whose marks confirm it
-            board.orders().goLive();
-            LOG.info("application {} has taken over from its original, and writes the real outputs", applicationId);
-        }
-        image.retirement().filter(any -> !isRetired).ifPresent(retirement -> {
-            isRetired = true;
-            LOG.warn("{}", retirement.explain(applicationId));
-        });
-        image.stageSince(before, clock.nowMs()).ifPresent(this::pause);
+        followRole(before, image); // before the drain, whose marks confirm it
+        // Only an entry from before the start can be old. A later one counts, whatever the clock of its command says.
+        (isFollowing ? image.stageSince(before) : image.stageAt(clock.nowMs())).ifPresent(this::pause);
+        isFollowing = true;
+        boolean isRetired = board.role().isRetired();
         if (isRetired ? !image.lastCut().equals(before.lastCut()) : image.hasDrainRequestSince(before)) {
             drain(isRetired ? image.lastCut() : image.drain());
         }
         if (image.events().lastReplays().isPresent()) {
             mayHaveReplays = true;
         }
+    }
+
+    private void followRole(DeploymentImage before, DeploymentImage image) {
+        if (image.isLive() && !before.isLive()) {
+            board.orders().goLive();
+            LOG.info("application {} has taken over from its original, and writes the real outputs", applicationId);
+            if (board.role().isShadow()) {
+                board.role(ApplicationRole.PRODUCTION);
+                onTakeOver.run();
+            }
+        }
+        image.retirement().filter(any -> !board.role().isRetired()).ifPresent(retirement -> {
+            board.role(ApplicationRole.retiredFor(retirement.successor()));
+            LOG.warn("{}", retirement.explain(applicationId));
+        });
     }
 
     private void pause(Requests.Stage stage) {

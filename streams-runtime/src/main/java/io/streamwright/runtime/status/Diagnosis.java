@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.ApplicationRole;
 import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.TaskReport.Input;
 import io.streamwright.runtime.TaskReport.Restore;
@@ -99,7 +100,7 @@ final class Diagnosis {
         }
         String standstill = "Has had work and no commit for " + duration(seen.nowMs() - sinceMs);
         return switch (wait.kind()) {
-            case PAUSED, STOPPED -> wait;
+            case PAUSED, STOPPED, RETIRED -> wait;
             case NOTHING, INPUT, STREAM_TIME, UPSTREAM, THROTTLED, TIMER, UNKNOWN ->
                 new Wait(
                         Kind.UNKNOWN,
@@ -159,6 +160,10 @@ final class Diagnosis {
         Stage stage = status == null ? Stage.OPENING : status.stage();
         if (stage == Stage.FAILED || stage == Stage.CLOSED) {
             return stopped(id, stage);
+        }
+        ApplicationRole role = sources.board().role();
+        if (role.isRetired()) {
+            return new Wait(Kind.RETIRED, "The application is " + role + ". Stop this instance.");
         }
         Optional<Wait> heldUp = fullDisk(task)
                 .or(() -> status != null && commitsDespiteOutage(status) ? Optional.empty() : outage())

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.status;
 
+import io.streamwright.runtime.ApplicationRole;
 import io.streamwright.runtime.InstanceStatus.Health;
 import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.TaskReport.Restore;
@@ -15,7 +16,12 @@ final class HealthChecks {
     static Health liveness(String state, boolean hasFailed, StatusBoard board) {
         return hasFailed
                 ? new Health(false, "The application has failed; its state is " + state + ".")
-                : hang(board).orElseGet(() -> new Health(true, "The state is " + state + "."));
+                : hang(board).orElseGet(() -> new Health(true, "The state is " + state + roleOf(board) + "."));
+    }
+
+    private static String roleOf(StatusBoard board) {
+        ApplicationRole role = board.role();
+        return role.counterpart().isPresent() ? " (" + role + ")" : "";
     }
 
     private static Optional<Health> hang(StatusBoard board) {
@@ -32,6 +38,9 @@ final class HealthChecks {
 
     /** Checks an application that is running or rebalancing. */
     static Health readiness(boolean isRebalancing, StatusBoard board, Observation seen, List<TaskReport> tasks) {
+        if (board.role().isRetired()) {
+            return new Health(false, "The application is " + board.role() + ".");
+        }
         Optional<String> startupStep = board.startupStep();
         if (startupStep.isPresent()) {
             return new Health(
@@ -71,6 +80,7 @@ final class HealthChecks {
                 : new Health(
                         true,
                         "Running " + Wording.count(tasks.size(), "task")
-                                + (board.orders().isDrained() ? " of a drained application." : "."));
+                                + (board.orders().isDrained() ? " of a drained application" : "") + roleOf(board)
+                                + ".");
     }
 }

@@ -39,7 +39,7 @@ final class PeriodicSummary {
         Map<Wait.Kind, Integer> waits = new EnumMap<>(Wait.Kind.class);
         tasks.forEach(task -> waits.merge(task.waitingFor().kind(), 1, Integer::sum));
         LOG.info(
-                "application {} in the last {}: records={} commits={} aborts={} dropped={} errors={}; now lag={} tasks={} waiting.for={}",
+                "application {} in the last {}: records={} commits={} aborts={} dropped={} errors={}; now lag={} tasks={} waiting.for={} role={}",
                 sources.settings().applicationId(),
                 Wording.duration(elapsedMs),
                 total.records() - last.records(),
@@ -49,7 +49,8 @@ final class PeriodicSummary {
                 errors(total) - errors(last),
                 tasks.stream().mapToLong(task -> task.lag().orElse(0)).sum(),
                 tasks.size(),
-                waits);
+                waits,
+                sources.board().role());
         last = total;
         waits.keySet().removeAll(List.of(Wait.Kind.NOTHING, Wait.Kind.INPUT));
         for (TaskReport task : tasks) {

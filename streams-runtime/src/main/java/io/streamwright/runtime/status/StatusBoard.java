@@ -3,6 +3,7 @@ package io.streamwright.runtime.status;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.ApplicationRole;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskWatch;
@@ -44,6 +45,9 @@ public final class StatusBoard {
 
     // Volatile: set by the starting thread.
     private volatile Optional<String> startupStep = Optional.empty();
+
+    // Volatile: set by the thread that follows the deployment topic.
+    private volatile ApplicationRole role = ApplicationRole.UNKNOWN;
 
     // Volatile: set by the failover thread.
     private volatile boolean isWithdrawn;
@@ -87,6 +91,14 @@ public final class StatusBoard {
 
     public Optional<String> startupStep() {
         return startupStep;
+    }
+
+    public void role(ApplicationRole next) {
+        role = next;
+    }
+
+    public ApplicationRole role() {
+        return role;
     }
 
     /** Notes whether the instance stays out of its group, because it cannot reach a broker. */

@@ -1,0 +1,155 @@
+package io.streamwright.shadow;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.History;
+import io.streamwright.change.command.Inventory;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.Question;
+import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.Cut;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.topology.ShadowTopics;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Decides by their roles which applications a {@link ShadowCleanup} concerns, and which topics they still need. It changes nothing.
+ *
+ * @param own the user of the selected application
+ */
+record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
+    /** A connection, and the means to open another like it. */
+    record User(StreamsConfig settings, LogProvider logs, LogClient log) {}
+
+    List<Leftovers> leftoversOf(String id) {
+        Inventory selected = inventoryOf(id, own, "");
+        DeploymentImage image = selected.application().readImage();
+        requireFinished(image, selected.check());
+        return switch (image.role()) {
+            case PRODUCTION -> List.of(ofUnmarked(selected));
+            case SHADOW -> List.of(ofShadow(selected));
+            case TAKEN_OVER -> ofSuccessor(selected);
+            case RETIRED -> List.of(ofRetired(selected, own));
+        };
+    }
+
+    /** A shadow whose first start was refused has copies, but no mark. */
+    private Leftovers ofUnmarked(Inventory selected) {
+        Leftovers copies = Leftovers.copiesOf(selected, waitingLetters(selected, own));
+        if (copies.describe().isEmpty() && !selected.offsets().isEmpty()) {
+            refuse(
+                    selected.check(),
+                    "it is in production, and has no part in a switch. Name a shadow, a successor or a retired application");
+        }
+        return copies;
+    }
+
+    private Leftovers ofShadow(Inventory shadow) {
+        StoppedApplication application = shadow.application();
+        Optional<String> original = originalOf(shadow);
+        Set<String> needed = new HashSet<>();
+        // It may run on Kafka Streams, or be hidden from this user.
+        original.map(id -> new DeploymentTopic(ofOriginal.log(), id).readIfAllowed())
+                .ifPresent(image -> {
+                    if (image.isRetiredFor(application.id())) {
+                        refuse(
+                                shadow.check(),
+                                "it has the outputs of " + image.applicationId()
+                                        + ", although its own record of the switch is lost");
+                    }
+                    image.cutFor(application.id()).ifPresent(cut -> refuse(shadow.check(), unfinished(cut)));
+                    image.deployment().topics().ifPresent(topics -> {
+                        needed.addAll(Leftovers.externalIn(topics));
+                        needed.addAll(topics.internal().keySet());
+                    });
+                });
+        if (History.of(application.log(), application.id()).gap().isPresent()) {
+            shadow.check()
+                    .ask(
+                            Question.LOST_HISTORY,
+                            "topic " + shadow.deploymentTopic()
+                                    + " has lost records, so it may lack that of a switch. If the application is still a shadow");
+        }
+        return Leftovers.ofShadow(shadow, needed, ShadowRecord.givenUp(original.orElse("")));
+    }
+
+    private List<Leftovers> ofSuccessor(Inventory successor) {
+        List<Leftovers> both = new ArrayList<>();
+        originalOf(successor).ifPresent(id -> {
+            Inventory original =
+                    inventoryOf(id, ofOriginal, "give the settings of the original's user with --original-config-file");
+            both.add(
+                    original.application()
+                                    .readImage()
+                                    .isRetiredFor(successor.application().id())
+                            ? ofRetired(original, ofOriginal)
+                            : Leftovers.none(original, "it has no record of this retirement"));
+        });
+        both.add(Leftovers.copiesOf(successor, waitingLetters(successor, own)));
+        return both;
+    }
+
+    /** Follows the successors up to the one in production, and spares what any of them uses. */
+    private Leftovers ofRetired(Inventory retired, User user) {
+        Set<String> needed = new HashSet<>();
+        Set<String> seen = new HashSet<>();
+        DeploymentImage image = retired.application().readImage();
+        while (image.retirement().isPresent() && seen.add(image.applicationId())) {
+            Inventory successor = inventoryOf(
+                    image.retirement().get().successor(),
+                    own,
+                    "give the successor's settings with --config-file, and the retired application's with --original-config-file");
+            image = successor.application().readImage();
+            requireFinished(image, retired.check());
+            needed.addAll(Leftovers.externalIn(successor.recorded()));
+            needed.addAll(successor.recorded().internal().keySet());
+            needed.addAll(successor.inputs());
+        }
+        return Leftovers.ofRetired(retired, needed, waitingLetters(retired, user));
+    }
+
+    private static WaitingLetters waitingLetters(Inventory inventory, User user) {
+        return new WaitingLetters(inventory.application(), user.settings(), user.logs());
+    }
+
+    private static Optional<String> originalOf(Inventory inventory) {
+        StoppedApplication application = inventory.application();
+        return ShadowRecord.read(application.log(), new ShadowTopics(application.id()))
+                .map(ShadowRecord::original)
+                .filter(id -> !id.isEmpty());
+    }
+
+    /** Requires the ACLs without which the role is unknown. The remedy may be empty. */
+    private Inventory inventoryOf(String id, User user, String remedy) {
+        var check = new Preflight(new StoppedApplication(id, user.log()), accepted, IllegalArgumentException::new);
+        check.need(DeploymentTopic.nameFor(id), AclOperation.READ);
+        check.needGroup();
+        if (!check.missingAcls().isEmpty() && !remedy.isEmpty()) {
+            check.refuse(remedy);
+        }
+        return Inventory.take(check, Set.of());
+    }
+
+    /** A repeated switch still needs the copies. */
+    private static void requireFinished(DeploymentImage image, Preflight check) {
+        image.cutFor(image.applicationId()).ifPresent(cut -> refuse(check, unfinished(cut)));
+    }
+
+    private static String unfinished(Cut cut) {
+        return "the switch to application " + cut.shadow()
+                + " is unfinished. Run streamwright switch again, or with --cancel";
+    }
+
+    private static void refuse(Preflight check, String finding) {
+        check.refuse(finding);
+        check.conclude();
+    }
+}
