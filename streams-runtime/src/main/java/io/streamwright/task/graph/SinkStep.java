@@ -279,4 +279,11 @@ final class SinkStep extends GraphNode {
             }
         }
     }
+
+    /** Returns the name of its topic, or its own label if each record has another. */
+    String destination() {
+        return target instanceof SinkNode.FixedTopic to
+                ? to.topic().resolve(task.environment().applicationId())
+                : label;
+    }
 }

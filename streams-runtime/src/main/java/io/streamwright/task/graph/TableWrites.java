@@ -1,5 +1,7 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
@@ -52,6 +54,7 @@ public final class TableWrites {
     private final Set<String> writers = new HashSet<>();
 
     private final Set<String> checkedStores = new HashSet<>();
+    private final Set<Exclusion> checkedExclusions = new HashSet<>();
 
     /** The number of writes in the current round. */
     private long writes;
@@ -235,6 +238,33 @@ public final class TableWrites {
         hasQueued = false;
     }
 
+    /** Names the topics and tables that a write does not reach. The writer itself decides what the nodes behind it get. */
+    private void warnOfMissedWrite(Exclusion write) {
+        if (!checkedExclusions.add(write)) {
+            return;
+        }
+        Set<GraphNode> missing = new HashSet<>();
+        Optional.ofNullable(write.writer).ifPresent(missing::add); // so that the search ends there
+        nodes.stream().filter(node -> write.nodes.contains(node.name())).forEach(node -> addFrom(node, missing));
+        missing.remove(write.writer);
+        Set<String> topics = new TreeSet<>();
+        Iterables.filter(missing, SinkStep.class).forEach(sink -> topics.add(sink.destination()));
+        Set<String> stores =
+                Maps.filterValues(tables, table -> missing.contains(table.node)).keySet();
+        if (!topics.isEmpty() || !stores.isEmpty()) {
+            LOG.warn(
+                    "task={} a processor writes to store {}, which has no cache, so topics {} and stores {} miss those writes. If they"
+                            + " should follow the table, enable its cache, or send the changes through its input",
+                    task.environment().taskId(),
+                    write.store,
+                    topics,
+                    stores);
+        }
+    }
+
+    /** The nodes that the writes to a store do not reach. The writer is null for a write in {@code init}. */
+    private record Exclusion(String store, @Nullable GraphNode writer, Set<String> nodes) {}
+
     /** A materialized table, as its operator has declared it. */
     record Declared(String store, TableOutlet<?, ?> outlet) {}
 
@@ -265,9 +295,7 @@ public final class TableWrites {
             if (writer == null) {
                 return; // the user of a test driver prepares the store
             }
-            if (mayEcho
-                    && Arrays.equals(
-                            change.before().serializedValue(), change.after().serializedValue())) {
+            if (mayEcho && keepsValue(change)) {
                 return;
             }
             writers.add(writer.name());
@@ -280,6 +308,11 @@ public final class TableWrites {
                         store);
             }
             take(change, excludedFor(task.cursor().record() == null ? Optional.empty() : Optional.of(writer.name())));
+        }
+
+        private static boolean keepsValue(RowChange<?, ?> change) {
+            return Arrays.equals(
+                    change.before().serializedValue(), change.after().serializedValue());
         }
 
         Set<String> excludedFor(Optional<String> writer) {
@@ -303,6 +336,9 @@ public final class TableWrites {
         @SuppressWarnings("unchecked") // as above
         void take(RowChange<?, ?> change, Set<String> excluded) {
             Cursor cursor = task.cursor();
+            if (!excluded.isEmpty() && !keepsValue(change)) {
+                warnOfMissedWrite(new Exclusion(store, cursor.node(), excluded));
+            }
             cursor.undoLog().giveUp();
             long timestamp = timestampOf(change);
             outlet.changed(

@@ -28,6 +28,7 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TopologyTestDriver;
+import io.streamwright.testing.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -159,6 +160,31 @@ final class TableWritesTest {
 
         assertThat(values("total"))
                 .endsWith(driver.<String, Long>getKeyValueStore("sums").get("ann"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void outputMissesAWrite_isNamedOnce(Kind kind) {
+        KTable<String, Long> sums = sums(kind);
+        rewrite(sums.toStream(), value -> 1L);
+        start(sums);
+
+        List<String> warnings = Warnings.of(TableWrites.class, () -> {
+            pipe("in", "ann", 100);
+            pipe("in", "bob", 20);
+        });
+
+        assertThat(warnings)
+                .hasSize(kind.showsWrites() ? 0 : 1)
+                .allMatch(line -> line.contains("store sums") && line.contains("topics [out] and stores []"));
+    }
+
+    @Test
+    void cachingDisabledAndOnlyTheWriterMissesAWrite_doesNotWarn() {
+        rewrite(sums(Kind.CACHING_DISABLED).toStream(), value -> 1L);
+        open(builder.build());
+
+        assertThat(Warnings.of(TableWrites.class, () -> pipe("in", "ann", 100))).isEmpty();
     }
 
     @Test
