@@ -119,8 +119,9 @@ final class ForeignKeyResponsesTest {
         }
     }
 
-    @Test
-    void skippedSubscription_laterChangeOfTheRightRowStillArrives() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 6})
+    void skippedSubscription_laterUpdatesOfTheRightRowStillArrive(int minutes) {
         var failsOnce = new AtomicBoolean();
         Serde<String> foreignKeys = Serdes.serdeFrom(
                 (topic, key) -> {
@@ -144,9 +145,10 @@ final class ForeignKeyResponsesTest {
             scenario.after("R(r,1)@1", "L(a,r1)@2");
             failsOnce.set(true);
             assertThat(scenario.after("L(a,r2)@3")).isEmpty();
-            scenario.afterWaiting(Duration.ofMinutes(6));
+            scenario.afterWaiting(Duration.ofMinutes(minutes));
 
             assertThat(scenario.after("R(r,2)@4")).containsExactly("a=r2+2@4");
+            assertThat(scenario.after("R(r,2)@5")).containsExactly("a=r2+2@5");
         }
     }
 

@@ -137,7 +137,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
             if (!unresolved.isEmpty()) {
                 unresolved.remove(asking().keyBytes(record.headers(), record.key()));
             }
-            if (!isRepeat(record, value, renewal != null)) {
+            if (!isRepeat(record, value, later(record, row), renewal != null)) {
                 send(
                         record,
                         row,
@@ -182,7 +182,8 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                 && Objects.equals(renewal.foreignKey, asking().foreignKeyBytes(record.headers(), record.key(), value));
     }
 
-    private boolean isRepeat(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean isRenewed) {
+    private boolean isRepeat(
+            Record<K, SubscriptionResponse<VO>> record, @Nullable V value, long resultMs, boolean isRenewed) {
         if (spares == null) {
             return false;
         }
@@ -198,7 +199,8 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                 SpareResponses.fingerprint(
                         key,
                         OperatorNotes.of(context()).inputValue(),
-                        record.value().foreignValue() != null));
+                        record.value().foreignValue() != null,
+                        resultMs));
     }
 
     private boolean canHaveResult(K key, @Nullable V value) {
@@ -252,14 +254,15 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                     null);
             return;
         }
-        // A spare renewal is of the same kind as the subscription that it doubles.
+        // A spare renewal has the kind and timestamp of the subscription that it doubles.
         boolean isUpdate = response.isSpare
                 && asking().isUpdatedTo(
                                 keyBytes,
                                 asking().hash(response.headers, row.value()),
                                 context().currentSystemTimeMs());
         Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL, isUpdate);
-        long timestamp = Math.max(response.timestamp, row.timestamp());
+        long timestamp =
+                isUpdate && row.timestamp() >= 0 ? row.timestamp() : Math.max(response.timestamp, row.timestamp());
         context()
                 .forward(
                         new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers),

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes the responses to <em>spare</em> renewals, which are sent only in case a handler has skipped a subscription.
  *
- * <p><b>Rule: for each spare renewal, one response is left out that has the bytes of the row's previous one.</b> So no result is
- * lost, and forgetting anything only repeats one.
+ * <p><b>Rule: for each spare renewal, one response is left out that has the bytes and the result timestamp of the row's
+ * previous one.</b> So no change of a result is lost, and forgetting anything only repeats one.
  *
  * <p>Confined to the task's thread.
  */
@@ -34,12 +34,13 @@ final class SpareResponses {
 
     private record Expected(@Nullable RowHash row, int repeats, long previous) {}
 
-    /** Returns the fingerprint of a serialized response, in which an empty foreign value looks like none. */
-    static long fingerprint(Bytes key, byte @Nullable [] response, boolean hasValue) {
+    /** Returns the fingerprint of a response. In its bytes, an empty foreign value looks like none. */
+    static long fingerprint(Bytes key, byte @Nullable [] response, boolean hasValue, long resultMs) {
         return response == null
                 ? UNKNOWN
                 : 31 * HASH.hashBytes(key.get()).asLong()
                         + HASH.hashBytes(response).asLong()
+                        + 2 * resultMs
                         + (hasValue ? 1 : 0);
     }
 
