@@ -49,7 +49,10 @@ final class DuePunctuations {
     void byStreamTime() {
         long streamTime = context.time().streamTime();
         if (scheduled.isStreamTimeDue(streamTime) && context.clocks().mayContinue()) {
-            punctuate(PunctuationType.STREAM_TIME, streamTime, node -> true);
+            punctuate(
+                    PunctuationType.STREAM_TIME,
+                    streamTime,
+                    node -> !context.work().isHeld(node));
         }
     }
 
@@ -61,7 +64,9 @@ final class DuePunctuations {
         if (scheduled.isStreamTimeDue(streamTime)) {
             context.time().punctuatingAt(streamTime);
             punctuate(
-                    PunctuationType.STREAM_TIME, streamTime, node -> node.name().equals(processor));
+                    PunctuationType.STREAM_TIME,
+                    streamTime,
+                    node -> node.name().equals(processor) && !context.work().isHeld(node));
             context.cursor().enterWithoutRecord(context.workTimeMs());
         }
     }

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
+import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.ListedKeys;
@@ -41,6 +43,7 @@ final class FillRouter implements Router {
     private final NodeCalls nodes;
     private final StoreAccess stores;
     private final Set<String> sinks;
+    private final Optional<LookupWatch> lookups;
 
     /** The nodes of table operators that follow a source. */
     private final Set<String> readers = new HashSet<>();
@@ -63,7 +66,8 @@ final class FillRouter implements Router {
     private Set<String> skipped = Set.of();
     private boolean passesGate;
 
-    FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes) {
+    FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes, Optional<LookupWatch> lookups) {
+        this.lookups = lookups;
         this.plan = plan;
         this.nodes = nodes;
         this.stores = new StoreAccess(task);
@@ -131,7 +135,10 @@ final class FillRouter implements Router {
         closed = left.stream().flatMap(next -> next.gate().stream()).collect(Collectors.toSet());
         stage = left.isEmpty() ? null : left.get(0);
         isSent = isSentByFirst;
-        install(!left.isEmpty() || !racing.isEmpty());
+        lookups.ifPresent(watch -> watch.await(left));
+        install(!left.isEmpty()
+                || !racing.isEmpty()
+                || lookups.filter(LookupWatch::isWaiting).isPresent());
     }
 
     private void install(boolean isNeeded) {
@@ -174,6 +181,7 @@ final class FillRouter implements Router {
         } else if (racing.contains(node)) {
             deliverRacing(node, record, process);
         } else {
+            lookups.ifPresent(watch -> watch.reached(node));
             process.accept(record);
         }
     }
@@ -202,6 +210,9 @@ final class FillRouter implements Router {
             if (readers.contains(node) && way.isQuiet()) {
                 // A muted response must not stand in for a stale one, whose row is about to subscribe again.
                 along(null, Set.of(), () -> nodes.emitPending(node));
+            }
+            if (!way.subscribesAnew() && readers.contains(node) && row.value() instanceof Subscription) {
+                row.headers().add(KeepSubscription.REPEATED, new byte[0]);
             }
             process.accept(sinks.contains(node) ? marked(row, way) : row);
             return;

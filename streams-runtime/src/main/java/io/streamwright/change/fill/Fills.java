@@ -61,13 +61,14 @@ public final class Fills {
 
     /** Gives a new task its part of the fill, if it can have one. */
     public void connect(TaskAccess task) {
-        lookups.ifPresent(wait -> wait.connect(task));
+        FillPlan current = plan;
+        Optional<LookupWatch> watch = lookups.flatMap(wait -> wait.connect(task, current));
         SubTopology part = task.definition().subTopology();
         if (!concern(part)) {
             return;
         }
-        FillPlan current = plan;
-        var router = new FillRouter(current, part, task.context(), task.nodes());
+
+        var router = new FillRouter(current, part, task.context(), task.nodes(), watch);
         var fill = new TaskFill(current, ageLimits, task, router);
         task.addKeeper(fill);
         task.addSource(fill);

@@ -26,8 +26,9 @@ import org.apache.kafka.common.utils.Bytes;
  * record of its fill, and a topology without its stores drops it.
  *
  * @param mutedBy by the node of each of its tables, the {@code toStream} nodes that have had those rows before
+ * @param subscribesAnew whether one of its stores is that of a foreign-key join's subscriptions
  */
-record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy) {
+record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy, boolean subscribesAnew) {
     static final String HEADER = "streamwright.fill";
 
     private static final int STORE_BYTES = Integer.BYTES + 1;
@@ -45,6 +46,7 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy)
         }
         Set<String> nodes = new HashSet<>();
         Map<String, Set<String>> mutedBy = new HashMap<>();
+        boolean subscribesAnew = false;
         for (TableOperator table : tables.all()) {
             Boolean quiet =
                     table.store().map(store -> isQuiet.get(fingerprint(store))).orElse(null);
@@ -53,10 +55,11 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy)
             }
             TableOperator end =
                     table.kind() == Kind.SUBSCRIPTIONS ? tables.behind(table).get(0) : table;
+            subscribesAnew |= table.kind() == Kind.SUBSCRIPTIONS;
             nodes.addAll(flow.to(Set.of(end.node())));
             mutedBy.put(end.node(), quiet ? streamsOf(end, tables) : Set.of());
         }
-        return new Route(new RecordHeader(HEADER, value.get()), nodes, mutedBy);
+        return new Route(new RecordHeader(HEADER, value.get()), nodes, mutedBy, subscribesAnew);
     }
 
     private static Set<String> streamsOf(TableOperator table, Tables tables) {

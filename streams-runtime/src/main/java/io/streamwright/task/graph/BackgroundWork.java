@@ -13,6 +13,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,7 @@ public final class BackgroundWork {
     private Consumer<Runnable> worker = Runnable::run;
     private Function<NodeTime, LongPredicate> catchUps = node -> wallClockMs -> true;
     private Runnable onAdd = () -> {};
+    private Predicate<String> isHeld = node -> false;
     private long results;
     private boolean isRewindingToSkip;
 
@@ -50,6 +52,15 @@ public final class BackgroundWork {
     /** Sets an action to run whenever a processor adds work. */
     public void onAdd(Runnable action) {
         onAdd = action;
+    }
+
+    /** Sets the test for the nodes whose calls, timers and punctuations must wait. Their limits hold no input back meanwhile. */
+    public void holdWhere(Predicate<String> nodes) {
+        isHeld = nodes;
+    }
+
+    public boolean isHeld(GraphNode node) {
+        return isHeld.test(node.name());
     }
 
     SharedWork shared() {
@@ -123,6 +134,9 @@ public final class BackgroundWork {
 
     /** Work is not due while an operator behind it is full, or a fan-out between the two would exceed that one's limits. */
     private long untilDueMs(int index) {
+        if (isHeld(all.get(index).node)) {
+            return OperatorWork.NEVER;
+        }
         OperatorWork work = all.get(index).work;
         for (int later = 0; later < index; later++) {
             Registered other = all.get(later);
@@ -135,17 +149,17 @@ public final class BackgroundWork {
 
     /** Returns the earliest event time at which work becomes due; {@link Long#MAX_VALUE} if there is none. */
     public long dueEventTimeMs() {
-        return lowest(OperatorWork::dueEventTimeMs);
+        return lowest(one -> one.work.dueEventTimeMs());
     }
 
     public boolean takesInput() {
-        return lowest(work -> work.takesInput() ? 1 : 0) > 0;
+        return lowest(one -> one.work.takesInput() || isHeld(one.node) ? 1 : 0) > 0;
     }
 
-    private long lowest(ToLongFunction<OperatorWork> value) {
+    private long lowest(ToLongFunction<Registered> value) {
         long lowest = Long.MAX_VALUE;
         for (int index = 0; index < all.size(); index++) { // no iterator: every task calls this in each round
-            lowest = Math.min(lowest, value.applyAsLong(all.get(index).work));
+            lowest = Math.min(lowest, value.applyAsLong(all.get(index)));
         }
         return lowest;
     }

@@ -7,6 +7,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
@@ -22,18 +23,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds subscriptions to, or removes them from, the subscription store in the right table's task.
  *
+ * <p>A row that leaves or repeats its subscription must find it. Otherwise the results were computed with other foreign keys.
+ *
  * <p>Confined to the task's thread.
  *
  * @param <KO> the foreign key type
  */
 public final class KeepSubscription<KO>
         extends ContextualProcessor<@Nullable KO, Subscription, @Nullable KO, Subscription> {
+    /** A fill adds this header within the task, to a subscription that the store should have already. */
+    public static final String REPEATED = "streamwright.repeated";
+
     private static final Logger logger = LoggerFactory.getLogger(KeepSubscription.class);
 
     private final String storeName;
     private final JoinSerdes<?, ?, KO> serdes;
     private @Nullable StateStore store;
     private JoinSerdes.@Nullable Part<KO> foreignKeys;
+    private boolean hasWarned;
 
     private KeepSubscription(String storeName, JoinSerdes<?, ?, KO> serdes) {
         this.storeName = storeName;
@@ -57,10 +64,14 @@ public final class KeepSubscription<KO>
     public void process(Record<@Nullable KO, Subscription> record) {
         KO key = record.key();
         Subscription subscription = record.value();
+        boolean isRepeated = record.headers().lastHeader(REPEATED) != null;
+        if (isRepeated) {
+            record.headers().remove(REPEATED);
+        }
         if (key != null) {
             // After a replay, the row subscribes again with its present value.
             if (subscription.request().leaves() || !OperatorNotes.of(context()).isReplay()) {
-                keep(key, subscription, record);
+                keep(key, record, isRepeated);
             }
         } else if (subscription.request() != Request.TELL) {
             DroppedRecords.report(logger, context(), "a subscription needs a foreign key");
@@ -69,11 +80,29 @@ public final class KeepSubscription<KO>
         context().forward(record);
     }
 
-    private void keep(KO key, Subscription subscription, Record<@Nullable KO, Subscription> record) {
+    private void keep(KO key, Record<@Nullable KO, Subscription> record, boolean isRepeated) {
+        Subscription subscription = record.value();
         byte[] foreignKey =
                 Objects.requireNonNull(foreignKeys, "serde of foreign keys").bytes(record.headers(), key);
         Bytes place = SubscriptionKeys.of(foreignKey, subscription.primaryKey());
+        if ((isRepeated || subscription.request().leaves())
+                && !OperatorNotes.of(context()).isReplay()) {
+            warnIfMissing(place);
+        }
         keep(place, subscription.request().leaves() ? null : subscription, record.timestamp(), record.headers());
+    }
+
+    @SuppressWarnings("unchecked") // the store is this join's
+    private void warnIfMissing(Bytes place) {
+        if (!hasWarned && ((ReadOnlyKeyValueStore<Bytes, ?>) Objects.requireNonNull(store)).get(place) == null) {
+            hasWarned = true;
+            logger.warn(
+                    "task={} store {} lacks the subscription of an existing row, so the results of its foreign-key join may be wrong. The foreign"
+                            + " key or the logic before it may have changed, or an update may have been skipped. To rebuild the join, rename the store"
+                            + " of its results, or change its name in TableJoined if it has none",
+                    context().taskId(),
+                    storeName);
+        }
     }
 
     @SuppressWarnings("unchecked") // the store is this join's
