@@ -71,6 +71,11 @@ public record CallSite(String call, String place) {
                 + frame.getLineNumber() + ")";
     }
 
+    /** Returns the API method without its type, such as {@code groupByKey}. */
+    public String method() {
+        return call.substring(call.indexOf('.') + 1);
+    }
+
     /** Returns the file and line number, such as {@code WordCount.java:42}. */
     public String line() {
         return place.substring(place.lastIndexOf('(') + 1).replace(")", "");

@@ -11,12 +11,17 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.dsl.operator.AggregateTable;
+import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
@@ -37,6 +42,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
@@ -147,6 +153,99 @@ final class RebuildTest {
 
         assertThat(warningsOf(tallies("b -")))
                 .contains("store " + FIRST_STORE + " has the rows of another operator if");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void unnamedOperatorsWithEqualOutputsSwapPlaces_warns(boolean hasOutput, boolean isDerived) {
+        Function<List<Boolean>, Consumer<StreamsBuilder>> version = order -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            for (boolean filters : order) {
+                KTable<String, String> rows = filters ? orders.filter((id, row) -> true) : orders.mapValues(row -> row);
+                KTable<String, Long> counts = isDerived
+                        ? rows.groupBy(KeyValue::pair).count()
+                        : rows.toStream().groupByKey().count();
+                if (hasOutput) {
+                    to("a", counts);
+                }
+            }
+        };
+        run(version.apply(List.of(false, true)));
+
+        assertThat(warningsOf(version.apply(List.of(true, false)))).contains("has the rows of another operator if");
+        assertThat(warningsOf(version.apply(List.of(true, false)))).doesNotContain("another operator");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unnamedOperatorIsInsertedInTheSameChain_warns(boolean isDerived) {
+        UnaryOperator<KTable<String, String>> latest = table -> isDerived
+                ? table.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row)
+                : table.toStream().groupByKey().reduce((old, next) -> next);
+        run(builder -> to("a", latest.apply(orders(builder))));
+
+        String warnings = warningsOf(builder -> {
+            KTable<String, String> inserted = latest.apply(orders(builder));
+            to("a", latest.apply(inserted));
+            to("b", inserted);
+        });
+
+        assertThat(warnings).contains("has the rows of another operator if");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,false", "0,true", "1,false", "1,true"})
+    void joinKeepsItsSubscriptions_warnsOnlyIfTheForeignKeyHasChanged(int person, boolean gainsStore) {
+        run(builder -> to("a", cityOf(builder, 0, Materialized.with(null, null))));
+        if (!gainsStore) {
+            harness.write("orders", "o1", null);
+        }
+
+        List<String> warnings = Warnings.of(
+                KeepSubscription.class,
+                () -> run(builder -> to(
+                        "a",
+                        cityOf(
+                                builder,
+                                person,
+                                gainsStore ? Materialized.as("city") : Materialized.with(null, null)))));
+
+        assertThat(warnings).hasSize(person).allMatch(line -> line.contains("lacks the subscription"));
+        assertThat(harness.readBytes("a"))
+                .allSatisfy(result -> assertThat(result.headers()).isEmpty());
+    }
+
+    @Test
+    void unnamedCountAndSumWithoutOutputsSwapPlaces_warns() {
+        Consumer<KGroupedStream<String, String>> count = KGroupedStream::count;
+        Consumer<KGroupedStream<String, String>> sum = grouped -> grouped.aggregate(
+                () -> 0L, (key, value, total) -> total + value.length(), Materialized.with(null, Serdes.Long()));
+        run(builder -> count.andThen(sum).accept(orders(builder).toStream().groupByKey()));
+
+        assertThat(warningsOf(builder ->
+                        sum.andThen(count).accept(orders(builder).toStream().groupByKey())))
+                .contains("has the rows of another operator if");
+    }
+
+    @Test
+    void newSuppressionOfOpenWindows_namesItsOutput() {
+        Function<StreamsBuilder, KTable<Windowed<String>, Long>> windows =
+                builder -> builder.<String, String>stream("events")
+                        .groupByKey()
+                        .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofDays(1)))
+                        .count(Materialized.as("daily"));
+        harness.write("events", "ann", "x");
+        run(builder -> windows.apply(builder).toStream().to("a"));
+
+        String warnings = warningsOf(builder -> {
+            KTable<Windowed<String>, Long> daily = windows.apply(builder);
+            daily.toStream().to("a");
+            daily.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                    .toStream()
+                    .to("b");
+        });
+
+        assertThat(warnings).contains("output b is not filled", "open windows").doesNotContain("output a");
     }
 
     @Test

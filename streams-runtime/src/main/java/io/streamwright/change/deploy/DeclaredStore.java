@@ -100,6 +100,10 @@ record DeclaredStore(
                 .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
     }
 
+    static String withoutNumbers(String names) {
+        return GENERATED_NUMBER.matcher(names).replaceAll("#");
+    }
+
     StoreRecord toRecord(String topicId, String deploymentTopicId) {
         return new StoreRecord(
                 role.shape(),

@@ -363,7 +363,12 @@ public final class DeploymentCheck {
                     store, old, now, owners.isUnnamed(name) && !fill.cleared().contains(name));
             conflict.ifPresentOrElse(
                     reason -> report.incompatible(Kind.STATE, name, reason),
-                    () -> owners.verify(name, () -> compatibility.mayHaveRows(now), report));
+                    () -> owners.verify(
+                            name,
+                            () -> !fill.cleared().contains(name)
+                                    && compatibility.mayHaveRows(now)
+                                    && !pending.isEmptyHolder(store),
+                            report));
             boolean hasSameFormat = conflict.isEmpty()
                     || (old != null
                             && old.shape().equals(now.shape())
@@ -461,6 +466,7 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
                 stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
         Ancestry.addTo(records, topology.tables());
+        Surroundings.addTo(records, topology);
         InputReaders.of(topology, layout, applicationId).addTo(records);
         return records;
     }

@@ -236,7 +236,7 @@ final class FillChoice {
                     + " is rebuilt, because unnamed operators have swapped places. If an instance of the previous"
                     + " version still runs, stop all instances, and rebuild the store again by naming it");
         }
-        return isProven || owners.isInDoubt(name, changes::isSurelyAdded);
+        return isProven || owners.hasAddedOrRemovedTwin(name, changes::isSurelyAdded);
     }
 
     private boolean startsEmpty(TableOperator table) {

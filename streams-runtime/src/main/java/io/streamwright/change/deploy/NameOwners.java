@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the stores whose generated names have passed to other operators.
  *
  * <p><b>Rule: a chosen name is a store's identity. An unnamed operator is known by its outputs</b>, so it has moved if its recorded
- * outputs now belong to another store instead. A record without outputs proves nothing.
+ * outputs now belong to another store instead. Where they prove nothing either way, a name is in doubt if the
+ * {@link Surroundings} of its store and of another of its kind have both changed.
  *
  * @param before the recorded stores
  * @param now those of the starting topology
@@ -73,8 +75,8 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
         return record != null && record.outputs().containsAll(outputs);
     }
 
-    /** Returns whether a store of the same kind is added or removed, and the outputs do not tell the two apart. */
-    boolean isInDoubt(String store, Predicate<String> isAdded) {
+    /** Returns whether a store of the same kind is added or removed, and neither outputs nor ancestry tell the two apart. */
+    boolean hasAddedOrRemovedTwin(String store, Predicate<String> isAdded) {
         if (!canChangeHands(store)) {
             return false;
         }
@@ -88,33 +90,58 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                                 && Ancestry.in(peer).equals(Ancestry.in(next))));
     }
 
+    /** Returns whether a store of the previous deployment may have changed hands. */
+    boolean isInDoubt(String store) {
+        StoreRecord old = used().get(store);
+        if (old == null || !canChangeHands(store)) {
+            return false;
+        }
+        StoreRecord next = requireNonNull(now.get(store));
+        Set<String> keptOutputs = Sets.intersection(old.outputs(), next.outputs());
+        return hasAddedOrRemovedTwin(store, other -> !used().containsKey(other))
+                || (!Surroundings.match(old, next).orElse(false)
+                        && Stream.of(used(), now)
+                                .anyMatch(stores -> PendingWorkCheck.peersOf(store, old, stores).stream()
+                                        .anyMatch(peer -> !peer.equals(store)
+                                                && hasChanged(peer)
+                                                && reaches(stores, peer, keptOutputs))));
+    }
+
+    private boolean hasChanged(String store) {
+        StoreRecord old = used().get(store);
+        StoreRecord next = now.get(store);
+        return old == null || next == null || !Surroundings.match(old, next).orElse(true);
+    }
+
     /**
-     * Reports a store of a stream that has changed hands, or may have. Unlike a derived table, it cannot be rebuilt. One with
-     * pending work has the {@link PendingWorkCheck}.
+     * Reports a store that has changed hands, or may have. Only that of a stream is refused here: a derived table has the
+     * {@link FillChoice}, and pending work the {@link PendingWorkCheck}.
+     *
+     * @param keepsRows tells whether the store may have rows, and is not rebuilt
      */
-    void verify(String store, BooleanSupplier mayHaveRows, DeploymentReport report) {
-        if (!used().containsKey(store)
-                || topology.tables()
-                        .ofStore(store)
-                        .filter(TableOperator::isDerived)
-                        .isPresent()
-                || nodeOf(store).role().kind().pendingWork().isPresent()) {
+    void verify(String store, BooleanSupplier keepsRows, DeploymentReport report) {
+        boolean isDerived = topology.tables()
+                .ofStore(store)
+                .filter(TableOperator::isDerived)
+                .isPresent();
+        Optional<String> proof = proofOfChange(store);
+        if ((proof.isEmpty() && !isInDoubt(store)) || !keepsRows.getAsBoolean()) {
             return;
         }
-        Optional<String> proof = proofOfChange(store);
-        if ((proof.isPresent() || isInDoubt(store, other -> !used().containsKey(other)))
-                && mayHaveRows.getAsBoolean()) {
-            String remedy =
-                    "each former operator the old name of its store with Materialized.as, or its old place in the code, and new operators names of their own";
-            proof.ifPresentOrElse(
-                    move -> report.incompatible(
-                            AcceptedChanges.Kind.STATE,
-                            store,
-                            "its generated name has passed to another operator: " + move + ". Give " + remedy),
-                    () -> report.doubtful(
-                            store,
-                            "has the rows of another operator if an unnamed one was inserted or removed before it."
-                                    + " Their outputs do not tell. In that case, give " + remedy));
+        String remedy =
+                "each former operator the old name of its store with Materialized.as, or its old place in the code, and new operators names of their own";
+        if (proof.isPresent()
+                && !isDerived
+                && nodeOf(store).role().kind().pendingWork().isEmpty()) {
+            report.incompatible(
+                    AcceptedChanges.Kind.STATE,
+                    store,
+                    "its generated name has passed to another operator: " + proof.get() + ". Give " + remedy);
+        } else {
+            report.doubtful(
+                    store,
+                    "has the rows of another operator if an unnamed one was inserted, removed or moved before it."
+                            + " In that case, give " + remedy);
         }
     }
 

@@ -88,7 +88,7 @@ final class OutputDescriptions {
 
     private List<String> methodsOf(Stream<String> nodes) {
         return nodes.flatMap(node -> Stream.ofNullable(callSites.get(node)))
-                .map(site -> site.call().substring(site.call().indexOf('.') + 1))
+                .map(CallSite::method)
                 .filter(method -> !PASSING_RECORDS_ON.contains(method))
                 .toList();
     }

@@ -74,17 +74,14 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
     static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
         Set<String> peers = new TreeSet<>(Set.of(name));
-        String pattern = withoutNumber(name);
+        String pattern = DeclaredStore.withoutNumbers(name);
         all.forEach((other, record) -> {
-            if (withoutNumber(other).equals(pattern) && !Collections.disjoint(store.sources(), record.sources())) {
+            if (DeclaredStore.withoutNumbers(other).equals(pattern)
+                    && !Collections.disjoint(store.sources(), record.sources())) {
                 peers.add(other);
             }
         });
         return peers;
-    }
-
-    private static String withoutNumber(String name) {
-        return DeclaredStore.GENERATED_NUMBER.matcher(name).replaceAll("#");
     }
 
     private Optional<RowKind> workIn(String name, StoreRecord store) {
@@ -98,6 +95,12 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 .filter(kind -> kind.pendingWork().isPresent() || (emitsOnClose && kind.windowBytes() > 0))
                 .filter(kind -> hasLiveRows(store.topic(), kind))
                 .findFirst();
+    }
+
+    /** Returns whether a store only holds pending work, and its changelog shows that there is none. */
+    boolean isEmptyHolder(DeclaredStore store) {
+        RowKind kind = store.role().kind();
+        return kind.pendingWork().isPresent() && !store.topic().isEmpty() && !hasLiveRows(store.topic(), kind);
     }
 
     boolean hasLiveRows(String changelog, RowKind kind) {
