@@ -40,6 +40,7 @@ final class UnknownSettings {
     private String withHint(String name) {
         int farthest = Math.max(2, name.length() / 3);
         return known.stream()
+                .filter(other -> Math.abs(other.length() - name.length()) <= farthest)
                 .min(Comparator.<String>comparingInt(other -> distance(name, other))
                         .thenComparing(other -> other))
                 .filter(nearest -> distance(name, nearest) <= farthest)

@@ -12,6 +12,7 @@ import io.streamwright.topology.StoreRole;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -163,9 +164,7 @@ public record StoreRecord(
      * @throws IllegalArgumentException if it is malformed
      */
     public static StoreRecord fromBytes(byte[] bytes) {
-        Map<String, String> fields = Splitter.on('\n')
-                .withKeyValueSeparator(Splitter.on('=').limit(2))
-                .split(new String(bytes, StandardCharsets.UTF_8));
+        Map<String, String> fields = fieldsOf(new String(bytes, StandardCharsets.UTF_8));
         return new StoreRecord(
                 required(fields, "shape"),
                 required(fields, "topic"),
@@ -185,6 +184,17 @@ public record StoreRecord(
                         .collect(Collectors.toMap(
                                 field -> field.getKey().substring(NOTE.length()), Map.Entry::getValue)),
                 Boolean.parseBoolean(required(fields, "orphaned")));
+    }
+
+    private static Map<String, String> fieldsOf(String text) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        for (String line : text.split("\n", -1)) {
+            int equals = line.indexOf('=');
+            if (equals < 0 || fields.put(line.substring(0, equals), line.substring(equals + 1)) != null) {
+                throw new IllegalArgumentException("line '" + line + "' is no field, or repeats one");
+            }
+        }
+        return fields;
     }
 
     private static String required(Map<String, String> fields, String name) {
