@@ -14,7 +14,6 @@ import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.Fills;
-import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
@@ -298,15 +297,18 @@ public final class SimulatedApp implements AutoCloseable {
         turns.runUntil("no replayed record is queued", 5 * Turns.MAX_WAIT_MS, () -> !hasQueuedReplays());
     }
 
+    /** Ignores the records of topics that the application no longer reads, which stay queued. */
     public boolean hasQueuedReplays() {
-        TopicPartition replays = new ReplayTopic(id()).partition();
-        Map<HashCode, ReplayState> states = new HashMap<>();
-        if (cluster.topics().describe(replays.topic()).isPresent()) {
-            cluster.partition(replays)
-                    .committed(0, cluster.partition(replays).endOffset())
-                    .forEach(entry -> states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry)));
-        }
-        return states.containsValue(ReplayState.QUEUED);
+        var replays = new ReplayTopic(id());
+        Map<HashCode, LogRecord> latest = new HashMap<>();
+        committedRecords(replays.name()).forEach(entry -> latest.put(ReplayTopic.idOf(entry), entry));
+        return latest.values().stream()
+                .flatMap(entry -> replays.queuedIn(entry).stream())
+                .anyMatch(replay -> reads(replay.input().topic()));
+    }
+
+    private boolean reads(String topic) {
+        return tasks().stream().anyMatch(task -> task.inputs().containsKey(new TopicPartition(topic, 0)));
     }
 
     private LogReader withBlockingPoll(LogReader reader) {
@@ -355,6 +357,7 @@ public final class SimulatedApp implements AutoCloseable {
         runUntil(
                 "the tool is the only member, and no transaction is open",
                 () -> membership.generation() >= 0
+                        && cluster.isGroupStable()
                         && Stream.concat(cluster.partitions().stream(), Stream.of(cluster.offsetsPartition()))
                                 .allMatch(partition -> partition.stableOffset() == partition.endOffset()));
         return membership;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
@@ -36,8 +37,6 @@ final class BaseTables {
     static final String WRITES = "writes";
 
     private static final long TICK_MS = 1_000;
-
-    private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact");
 
     private final Choices choices;
 
@@ -116,7 +115,7 @@ final class BaseTables {
     /** Creates an input topic with a backlog. */
     private void createIfMissing(String topic, boolean isCompacted) {
         if (written.putIfAbsent(topic, new ArrayList<>()) == null) {
-            app.cluster().topics().create(new TopicSpec(topic, partitions, isCompacted ? COMPACTED : Map.of()));
+            app.cluster().topics().create(new TopicSpec(topic, partitions, isCompacted ? compacted() : Map.of()));
             app.cluster().spareFromCompaction(topic);
             for (String key : keys) {
                 Dice dice = choices.dice(topic + "-" + key);
@@ -125,6 +124,13 @@ final class BaseTables {
                 }
             }
         }
+    }
+
+    /** An application that is stopped for a moment outlasts the retention of tombstones only if there is none. */
+    private Map<String, String> compacted() {
+        return choices.has(Feature.LOST_INPUT)
+                ? Map.of("cleanup.policy", "compact", "delete.retention.ms", "0")
+                : Map.of("cleanup.policy", "compact");
     }
 
     /** Spreads records over the coming time. */
@@ -242,29 +248,26 @@ final class BaseTables {
         };
     }
 
-    /** Lets compaction or retention remove records that the application has consumed. */
-    void clean(Dice dice) {
+    /** Lets compaction or retention remove the records that the application has consumed, or any. */
+    void clean(Dice dice, boolean losesUnread) {
         isWhole = false;
         for (String topic : written.keySet()) {
-            boolean isCompacted = app.cluster()
-                    .topics()
-                    .describe(topic)
-                    .orElseThrow()
-                    .config()
-                    .equals(COMPACTED);
-            if (isCompacted) {
+            Map<TopicPartition, Long> ends = losesUnread ? endsOf(topic) : offsetsOf(topic);
+            if (app.cluster().topics().describe(topic).orElseThrow().config().equals(compacted())) {
                 boolean expires = !dice.oneIn(3);
                 app.cluster().timeline().note(topic + " is compacted, tombstones expire: " + expires);
-                offsetsOf(topic)
-                        .forEach((input, offset) ->
-                                app.cluster().partition(input).clean(offset, expires));
+                ends.forEach((input, offset) -> app.cluster().partition(input).clean(offset, expires));
             } else if (topic.equals(STREAM) && dice.oneIn(3)) {
                 app.cluster().timeline().note(topic + " expires");
-                offsetsOf(topic)
-                        .forEach((input, offset) ->
-                                app.cluster().partition(input).deleteBefore(offset));
+                ends.forEach((input, offset) -> app.cluster().partition(input).deleteBefore(offset));
             }
         }
+    }
+
+    private Map<TopicPartition, Long> endsOf(String topic) {
+        return app.cluster().partitions().stream()
+                .filter(partition -> partition.name().topic().equals(topic))
+                .collect(Collectors.toMap(Partition::name, Partition::endOffset));
     }
 
     /** Returns whether the inputs have all of their records, each in the partition of its key. */

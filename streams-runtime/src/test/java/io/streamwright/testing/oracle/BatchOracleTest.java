@@ -179,7 +179,7 @@ final class BatchOracleTest {
     @Tag("slow")
     void savedKeysAreNotThoseOfTheCompactedInput_restoreAsksNothing(
             @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(8, ",LIFETIME,-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS", directory);
+        check(8, ",LIFETIME,-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS,-LOST_INPUT", directory);
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {

@@ -14,6 +14,8 @@ enum Excuse {
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
     OUTPUT_NOT_FILLED("output (\\S+) is not filled"),
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
+    PARTIAL_INPUT_WITHOUT_STORES("^input (\\S+) .*, so the outputs of its table may become wrong"),
+    EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
     UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),
     UPDATE_LEFT_OUT("^store (\\S+) may lack"),

@@ -119,8 +119,10 @@ enum Feature {
     OUTPUT_FILTERS(6),
     /** See {@link Lookups}. */
     LOOKUPS(3),
+    /** {@link #CLEANING} also removes records that the application has not read. */
+    LOST_INPUT(4),
     /** It is that of a {@link StreamApplication}, instead of a {@link TableApplication}. */
-    STREAMS(2),
+    STREAMS(3),
     /** The streams are one chain of calls, delays and repartitions, whose generated names each deployment changes. */
     CHAIN(8),
     /** A {@link Shop} runs beside the streams. */

@@ -2,8 +2,6 @@ package io.streamwright.testing.oracle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.streamwright.TopologyDescription;
 import io.streamwright.log.LogRecord;
@@ -12,14 +10,12 @@ import io.streamwright.runtime.Violation;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.View.Operator;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -28,8 +24,7 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Reads each output of a {@link TableApplication} from its beginning, as a consumer does, and compares it with the batch computation.
  *
- * <p><b>Rule:</b> a difference needs an {@link Excuse} that this run gave. One that names a store or an input covers that table and those
- * behind it. One that names an output covers only those of its keys that have got no record since.
+ * <p><b>Rule:</b> a difference needs an {@link Excuse} that this run gave. {@link StoreNotices} and {@link OutputNotices} say how far it reaches.
  */
 final class Judge {
     static final String STORES = "each table equals the batch computation from its sources";
@@ -40,24 +35,18 @@ final class Judge {
     private final Bugs bugs;
     private final Tally tally;
     private final OutputNotices outputs;
-    private final List<Notice> notices = new ArrayList<>();
-
-    /** By table, the names that its stores and its input have had. */
-    private final SetMultimap<String, String> names = HashMultimap.create();
-
+    private final StoreNotices stores;
     /** The tables whose stream {@linkplain BaseTables#hidesWrites lacks a processor's writes}, and so is not the table's output. */
     private final Set<String> lackingWrites = new HashSet<>();
 
     private Version version = Version.EMPTY;
-
-    /** Something that the user was told. */
-    private record Notice(Excuse kind, Set<String> subjects) {}
 
     Judge(SimulatedApp app, BaseTables bases, Bugs bugs, Tally tally) {
         this.bugs = bugs;
         this.app = app;
         this.bases = bases;
         this.tally = tally;
+        stores = new StoreNotices(tally);
         outputs = new OutputNotices(app, tally);
     }
 
@@ -66,8 +55,10 @@ final class Judge {
         for (Excuse kind : Excuse.values()) {
             Set<String> subjects = kind.subjectsOf(message);
             if (!subjects.isEmpty() && hasItsCause(kind)) {
-                notices.add(new Notice(kind, subjects));
-                outputs.hear(kind, subjects);
+                stores.hear(kind, subjects);
+                if (kind != Excuse.RENUMBERED_STORE) {
+                    outputs.hear(kind, subjects);
+                }
             }
         }
     }
@@ -83,11 +74,8 @@ final class Judge {
 
     void deployed(Version next, TopologyDescription description) {
         version = next;
+        stores.deployed(next, description);
         for (View view : next.views()) {
-            names.putAll(view.name(), VersionTopology.storesOf(view, description));
-            if (view.inputs().isEmpty()) {
-                names.put(view.name(), view.operator().readsStream() ? BaseTables.STREAM : view.name());
-            }
             boolean onlyPasses = !view.isStored() && view.operator().transforms();
             if (bases.hidesWrites(view) || (onlyPasses && lackingWrites.containsAll(view.inputs()))) {
                 lackingWrites.add(view.name());
@@ -96,8 +84,16 @@ final class Judge {
     }
 
     boolean wasWarnedOf(String topic) {
-        return notices.stream()
-                .anyMatch(notice -> notice.kind != Excuse.RENUMBERED_STORE && notice.subjects.contains(topic));
+        return outputs.names(topic);
+    }
+
+    boolean wasWarnedOf(View view) {
+        return stores.names(view);
+    }
+
+    /** Returns an action that takes the notices about the state back to the present ones. */
+    Runnable backUp() {
+        return stores.backUp();
     }
 
     /** Compares some tables of a settled application with the batch computation. */
@@ -175,26 +171,9 @@ final class Judge {
     }
 
     private void requireExcuse(View view, String property, String difference) {
-        if (!isExcused(notice -> version.dependsOn(view, table -> isAbout(notice, table)))) {
+        if (!stores.excuses(view)) {
             throw new Violation(property, difference);
         }
-    }
-
-    private boolean isExcused(Predicate<Notice> applies) {
-        Optional<Excuse> excuse =
-                notices.stream().filter(applies).map(Notice::kind).findFirst();
-        excuse.ifPresent(tally::excuse);
-        return excuse.isPresent();
-    }
-
-    private boolean isAbout(Notice notice, View view) {
-        if (notice.kind == Excuse.RENUMBERED_STORE
-                && (view.isStored() || !view.operator().readsStream())) {
-            return false;
-        }
-        return notice.subjects.stream()
-                .map(subject -> ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", ""))
-                .anyMatch(names.get(view.name())::contains);
     }
 
     /** A schema's id may precede the number. */

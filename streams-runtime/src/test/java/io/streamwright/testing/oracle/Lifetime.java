@@ -67,7 +67,7 @@ final class Lifetime implements AutoCloseable {
         application.begin();
         int steps = choices.dice("deployments").between(2, 5)
                 + (Feature.hasOnlyDeployments(choices) ? 0 : 2)
-                + (choices.has(Feature.ACCOUNTS) ? 4 : 0);
+                + (choices.has(Feature.ACCOUNTS) ? 2 : 0);
         for (int number = 1; number <= steps; number++) {
             Step step = Step.of(number, choices);
             if (choices.takes(step.name())) {

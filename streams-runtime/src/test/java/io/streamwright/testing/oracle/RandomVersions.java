@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.streamwright.testing.oracle.View.Operator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Draws the versions of an application, each from the one that runs. */
 final class RandomVersions {
@@ -109,10 +110,17 @@ final class RandomVersions {
                 : version.with(dice.pickByName(fixable, View::name).renamed(++renames));
     }
 
+    /** Renames the stores of some tables, as a warning tells the user to. */
+    Version rebuild(Version version, Predicate<View> isWrong) {
+        Version next = version;
+        for (View view : fixable(version)) {
+            next = isWrong.test(view) ? next.with(view.renamed(++renames)) : next;
+        }
+        return next;
+    }
+
     private static List<View> fixable(Version version) {
-        return version.views().stream()
-                .filter(view -> view.isStored() && !view.inputs().isEmpty())
-                .toList();
+        return version.views().stream().filter(View::canBeRebuilt).toList();
     }
 
     private Version add(Version version, String name, Dice dice) {

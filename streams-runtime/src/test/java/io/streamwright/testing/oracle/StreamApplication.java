@@ -266,8 +266,10 @@ final class StreamApplication implements Application {
 
     /** Lets the faults end first. They could make the pause outlast the idle time, after which records would be late. */
     private void pauseProducers() {
-        stop(false);
-        awaitTransactions();
+        if (generated.needsLiveSources()) {
+            stop(false);
+            awaitTransactions();
+        }
         startIfStopped();
         app.runUntil(
                 "all tasks run",

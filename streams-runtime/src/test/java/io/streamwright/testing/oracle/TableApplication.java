@@ -33,6 +33,8 @@ final class TableApplication implements Application {
     private static final String WORK_ENDS = "fills and corrections end";
     private static final long MAX_PENDING_MS = 60_000;
     private static final long SLOW_ROW_MS = 60;
+    /** Outlasts the pause between two checks for lost input. */
+    private static final long INPUT_CHECK_MS = 12_000;
 
     final SimulatedApp app;
     final BaseTables bases;
@@ -106,6 +108,9 @@ final class TableApplication implements Application {
             drawn.put(
                     StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                     LogAndContinueProcessingExceptionHandler.class);
+        }
+        if (choices.has(Feature.LOST_INPUT)) {
+            drawn.put("consumer.auto.offset.reset", "earliest"); // otherwise expired records stop their task
         }
         drawn.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, dice.pick(List.of("0", "500")));
         drawn.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, dice.pick(List.of("0", "0", "20", "100", "150")));
@@ -227,6 +232,9 @@ final class TableApplication implements Application {
         Version next = bugs.needReplay() && fix.oneIn(2)
                 ? versions.rebuildOne(former, fix)
                 : versions.next(deployed, step.name());
+        if (fix.oneIn(2) && choices.takes(step + "-remedy")) {
+            next = versions.rebuild(next, judge::wasWarnedOf);
+        }
         deployOrGoBack(next);
         deployed.add(code);
         slowDown(!dice.oneIn(3) && choices.takes(step + "-slow") ? 20 : 0);
@@ -253,11 +261,13 @@ final class TableApplication implements Application {
     }
 
     private void deployOrGoBack(Version next) {
+        Runnable notices = judge.backUp();
         try {
             deploy(next);
         } catch (IncompatibleDeploymentException refusal) {
             note(refusal.getMessage());
             new Refusals(lineage, next, bases).check(refusal);
+            notices.run();
             deploy(Iterables.getLast(lineage));
         }
     }
@@ -389,7 +399,9 @@ final class TableApplication implements Application {
     public Runnable backUp() {
         List<Version> saved = List.copyOf(lineage);
         Runnable rows = bases.backUp();
+        Runnable notices = judge.backUp();
         return () -> {
+            notices.run();
             lineage = new ArrayList<>(saved);
             rows.run();
             bugs.replaysUndone();
@@ -399,7 +411,7 @@ final class TableApplication implements Application {
     /** Runs until nothing more happens, and judges the results unless dead letters wait. */
     void settle() {
         startIfStopped();
-        app.runUntilQuiet(QUIET_MS);
+        app.runUntilQuiet(choices.has(Feature.LOST_INPUT) && !bases.isWhole() ? INPUT_CHECK_MS : QUIET_MS);
         if (hasPendingWork()) {
             app.awaitReplays();
             long endMs = app.elapsedMs() + MAX_PENDING_MS;
@@ -423,12 +435,18 @@ final class TableApplication implements Application {
                 || !recorded.corrections().isEmpty();
     }
 
-    /** Lets the brokers clean the inputs, once the application has read them. */
+    /** Lets the brokers clean what the application has read. With {@link Feature#LOST_INPUT} they go further, while it is stopped. */
     @Override
     public void clean(Step step) {
         settle();
         stores.checkEnd(); // its copies must get the tombstones too
-        bases.clean(step.dice());
+        boolean losesUnread = choices.has(Feature.LOST_INPUT) && choices.takes(step + "-unread");
+        if (losesUnread) {
+            stop(step.dice().oneIn(3));
+            changeInput(step + "-unread");
+            changeInput(step + "-replacing");
+        }
+        bases.clean(step.dice(), losesUnread);
     }
 
     @Override

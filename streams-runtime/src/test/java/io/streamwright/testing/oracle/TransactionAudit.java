@@ -9,6 +9,7 @@ import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.Task;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -77,6 +78,7 @@ final class TransactionAudit {
                 tasks.stream().flatMap(task -> app.sinksOf(task).stream()).collect(Collectors.toSet());
         for (TopicPartition written : transaction.partitions()) {
             if (!changelogs.contains(written)
+                    && tasks.stream().noneMatch(task -> hasEditsIn(task, written))
                     && !sinks.contains(written.topic())
                     && !written.equals(app.cluster().offsetsPartition().name())) {
                 throw new Violation(ATOMIC, transaction + " writes " + written + " without the offsets of its writer");
@@ -92,6 +94,14 @@ final class TransactionAudit {
             }
         });
         tasks.forEach(task -> checkWatermarks(task, next));
+    }
+
+    /** A start adds a store for the edits that a restore has left. */
+    private boolean hasEditsIn(TaskSpec task, TopicPartition changelog) {
+        return changelog.partition() == task.id().partition()
+                && task.subTopology().stores().stream()
+                        .anyMatch(store ->
+                                changelog.topic().equals(app.id() + "-" + RowEdits.storeOf(store) + "-changelog"));
     }
 
     private void checkStart(SimulatedInstance sender, TaskSpec spec) {

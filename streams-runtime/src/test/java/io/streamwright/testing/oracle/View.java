@@ -83,6 +83,11 @@ record View(
         return new View(name, operator, inputs, variant, renames, stored, changesKeys);
     }
 
+    /** Returns whether a rename of its store computes its rows from other tables. */
+    boolean canBeRebuilt() {
+        return isStored && !inputs.isEmpty();
+    }
+
     /** Returns whether it can have a store whose name changes with its position. */
     boolean hasGeneratedStore() {
         return !isStored
