@@ -38,6 +38,7 @@ final class BatchOracleTest {
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
     private static final Tally TALLY = new Tally();
+    private static final List<Long> FAILED_SEEDS = new ArrayList<>();
 
     @Test
     void firstSeed_endsWithTheBatchResults(@TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -134,9 +135,12 @@ final class BatchOracleTest {
     }
 
     @AfterAll
-    static void reportLifetimes() {
+    static void report() {
         if (!TALLY.isEmpty()) {
             System.out.println(TALLY);
+        }
+        if (!FAILED_SEEDS.isEmpty()) {
+            System.out.println("failed seeds: " + FAILED_SEEDS);
         }
     }
 
@@ -195,6 +199,8 @@ final class BatchOracleTest {
         Optional<Trial.Failure> failure = Trial.run(choices, directory, UnaryOperator.identity(), TALLY);
 
         if (failure.isPresent()) {
+            FAILED_SEEDS.add(seed);
+            System.out.println("seed " + seed + " violates: " + failure.get().property());
             boolean shrinks = steps == null && FAILURES_TO_SHRINK.getAndDecrement() > 0;
             Trial.Failure shown = shrinks ? Trial.shrink(failure.get(), directory) : failure.get();
             throw new AssertionError(shown.toString(), shown.cause());

@@ -45,6 +45,10 @@ final class PlantedDefectTest {
                     : Sets.union(Feature.withoutComparisons(), needed);
         }
 
+        Set<Feature> always() {
+            return Feature.parse(needs.contains(Feature.STREAMS.name()) ? needs : "");
+        }
+
         @Override
         public String toString() {
             return defect.name();
@@ -65,7 +69,8 @@ final class PlantedDefectTest {
                 new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 8),
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
-                new Case(Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 19),
+                new Case(
+                        Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 19),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
                 new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, REPLAYS, 11),
@@ -81,7 +86,7 @@ final class PlantedDefectTest {
     void plantedDefect_violatesItsProperty(Case planted, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         List<Choices> candidates = LongStream.iterate(planted.seed, seed -> seed + 1)
-                .mapToObj(seed -> new Choices(seed, planted.allowed(), any -> true))
+                .mapToObj(seed -> new Choices(seed, planted.allowed(), planted.always(), any -> true))
                 .filter(choices -> Feature.parse(planted.needs).stream().allMatch(choices::has))
                 .limit(MAX_SEEDS)
                 .toList();

@@ -83,7 +83,8 @@ final class Tally {
                     .forEach(second ->
                             text.append(cell(pairs.get(List.of(first, second)).size())));
         }
-        return text.toString();
+        return text + "\npairs that have not met: " + missingPairs().size() + "\nsituations that were not met: "
+                + Sets.difference(EnumSet.allOf(Situation.class), situations);
     }
 
     private static String cell(Object content) {
