@@ -267,7 +267,7 @@ final class RecordPipeline implements TransactionParticipant {
                 if (faults.skipsWholeRecords()) {
                     time.mark(queue);
                 }
-                if (steps != null && steps.makesTimerDue(queue)) {
+                if (steps != null && !isNextTimeless(queue) && steps.makesTimerDue(queue)) {
                     if (faults.skipsWholeRecords() && !steps.fireTimers()) {
                         return false;
                     }
@@ -296,6 +296,10 @@ final class RecordPipeline implements TransactionParticipant {
         return true;
     }
 
+    private boolean isNextTimeless(InputQueue queue) {
+        return timeless != null && timeless.test(queue.partition(), queue.nextRaw());
+    }
+
     private void prefetch(List<byte[]> keys) {
         int[] hashes = KeyBytes.hashes(keys);
         if (context.stores().prefetch(keys, hashes)) {
@@ -305,7 +309,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void processNext(InputQueue queue) {
         LogRecord raw = queue.nextRaw();
-        boolean isTimeless = timeless != null && timeless.test(queue.partition(), raw);
+        boolean isTimeless = isNextTimeless(queue);
         if (isTimeless) {
             time.mark(queue);
         }

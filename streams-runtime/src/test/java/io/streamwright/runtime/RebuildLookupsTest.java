@@ -10,7 +10,6 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.kstream.Named;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
@@ -45,12 +44,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RebuildLookupsTest {
     private final List<String> warnings = new ArrayList<>();
     private SimulatedApp app;
+    private String grouping = "all";
 
     @BeforeEach
     void writeOrders(@TempDir(factory = InMemoryTempDir.class) Path directory) {
         var settings = new Properties();
         settings.put("dsl.store.suppliers.class", AppHarness.IN_MEMORY);
-        settings.put("watermarks.enabled", false); // so that rows can make a timer due
+        settings.put("watermarks.enabled", false); // so that each record can make a timer due
         app = new SimulatedApp(build("counts", RebuildLookupsTest::join), settings, directory, LongRuns.seed(1));
         List.of("orders", "events", "found").forEach(topic -> app.createTopic(topic, 1));
         List.of("o1", "o2", "o3").forEach(order -> write("orders", order, 10));
@@ -78,17 +78,26 @@ final class RebuildLookupsTest {
     }
 
     @Test
-    void rowsMakeATimerDue_itWaitsForAllOfThem() {
+    void outdatedUpdateMakesATimerDue_itWaitsForTheRows() {
         write("events", "all", 20);
-        Reader timed = (events, counts) -> events.process(
-                        new Alarms(counts.queryableStoreName()), Named.as("alarm"), counts.queryableStoreName())
-                .to("found");
-        run("counts", timed);
+        run("counts", RebuildLookupsTest::setAlarms);
         writeUncountedOrder();
 
-        run("mended", timed);
+        run("mended", RebuildLookupsTest::setAlarms);
 
         assertFound(4);
+    }
+
+    @Test
+    void rowOfAFillIsLaterThanATimer_doesNotFireIt() {
+        write("events", "all", 20);
+        run("counts", RebuildLookupsTest::setAlarms);
+        writeUncountedOrder();
+        grouping = "regrouped";
+
+        run("mended", RebuildLookupsTest::setAlarms);
+
+        assertThat(app.read("found")).isEmpty();
     }
 
     @Test
@@ -164,12 +173,17 @@ final class RebuildLookupsTest {
         events.leftJoin(counts, (event, count) -> count).to("found");
     }
 
-    private static Topology build(String store, Reader reader) {
+    private static void setAlarms(KStream<String, Long> events, KTable<String, Long> counts) {
+        String store = counts.queryableStoreName();
+        events.process(new Alarms(store), store).to("found");
+    }
+
+    private Topology build(String store, Reader reader) {
         var builder = new StreamsBuilder();
         reader.add(
                 builder.stream("events"),
                 builder.<String, Long>table("orders", Materialized.as("orders"))
-                        .groupBy((order, value) -> KeyValue.pair("all", value), Grouped.as("all"))
+                        .groupBy((order, value) -> KeyValue.pair("all", value), Grouped.as(grouping))
                         .count(Materialized.as(store)));
         return builder.build();
     }
