@@ -16,6 +16,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Loops;
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.runtime.InstanceParts.Followers;
 import io.streamwright.runtime.InstanceParts.Joined;
 import io.streamwright.runtime.InstanceParts.Verified;
@@ -33,6 +34,7 @@ import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.input.InputLimits;
+import io.streamwright.topology.StoreNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -314,7 +316,8 @@ final class InstanceStart {
     private void logStart(TaskLayout layout) {
         LOG.info(
                 "application {} starts tasks={} log={} state.dir={} threads={} stores={} internal.topics={}"
-                        + " commit.interval.ms={} transaction.timeout.ms={} state.memory.max.bytes={} heap.max.bytes={} role={}",
+                        + " commit.interval.ms={} transaction.timeout.ms={} state.memory.max.bytes={} heap.max.bytes={}"
+                        + " rocksdb.cache.bytes={} role={}",
                 settings.applicationId(),
                 layout.tasks().size(),
                 settings.logAddress(),
@@ -325,8 +328,12 @@ final class InstanceStart {
                 settings.task().commitIntervalMs(),
                 settings.task().transactionTimeoutMs(),
                 settings.task().stateMemoryMaxBytes(),
-                Runtime.getRuntime().maxMemory(),
+                MemoryBudget.PROCESS.heapBytes(),
+                MemoryBudget.PROCESS.rocksDbCacheBytes(),
                 services.board().role());
         LOG.info("application {} has the settings {}", settings.applicationId(), config.displayedSettings());
+        MemoryBudget.PROCESS
+                .shortage(services.topology().stores().values().stream().anyMatch(StoreNode::mayBePersistent))
+                .ifPresent(LOG::warn);
     }
 }

@@ -11,6 +11,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -18,7 +19,6 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
-import io.streamwright.store.rocksdb.RocksDbBudget;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TopologyTestDriver;
 import java.math.BigInteger;
@@ -159,8 +159,7 @@ final class MetricValuesTest {
         assertThat(value(STATE, "estimate-num-keys", "rows")).isEqualTo(BigInteger.TWO);
         assertThat(number(STATE, "state-memory-bytes", "rows")).isPositive();
         Metric capacity = metric(STATE, "block-cache-capacity", "rows");
-        assertThat(capacity.metricValue())
-                .isEqualTo(BigInteger.valueOf(RocksDbBudget.ofProcess().cacheBytes()));
+        assertThat(capacity.metricValue()).isEqualTo(BigInteger.valueOf(MemoryBudget.PROCESS.rocksDbCacheBytes()));
 
         driver.close();
         assertThat(capacity.metricValue()).isEqualTo(BigInteger.ZERO);

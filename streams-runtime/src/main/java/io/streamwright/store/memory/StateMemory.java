@@ -1,5 +1,7 @@
 package io.streamwright.store.memory;
 
+import io.streamwright.loop.MemoryBudget;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class StateMemory {
+    private static final Duration MAX_WAIT_FOR_TURN = Duration.ofSeconds(2);
+
     /** The budget of all active tasks and global stores in this process. */
     public static final StateMemory PROCESS = new StateMemory();
 
@@ -46,6 +50,8 @@ public final class StateMemory {
     private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
     /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
     private final AtomicInteger flushes = new AtomicInteger();
+
+    private final WriteTurns turns = new WriteTurns(MemoryBudget.PROCESS.writeBatchBytes(), MAX_WAIT_FOR_TURN);
 
     private volatile long maxBytes = Long.MAX_VALUE;
     /** The store that has yet to finish {@link Member#evictAhead}, so that not every commit compares all stores. */
@@ -98,6 +104,10 @@ public final class StateMemory {
 
     void evicted(long bytes) {
         neededBytes.updateAndGet(needed -> Math.max(MIN_NEEDED_BYTES, needed - bytes / EVICTED_BYTES_PER_NEEDED_BYTE));
+    }
+
+    WriteTurns turns() {
+        return turns;
     }
 
     void flushStarted() {

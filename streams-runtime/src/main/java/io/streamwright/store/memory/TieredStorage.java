@@ -3,6 +3,7 @@ package io.streamwright.store.memory;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.Checkpoint;
@@ -34,7 +35,8 @@ public final class TieredStorage implements CommittedStorage {
      * The size of unwritten changes above which a flush starts. It bounds the memory that a flush needs to copy them,
      * on the heap and in RocksDB.
      */
-    private static final long MAX_DIRTY_BYTES = HeapShare.UNWRITTEN_STATE.bytes();
+    private static final long MAX_DIRTY_BYTES =
+            Math.min(HeapShare.UNWRITTEN_STATE.bytes(), MemoryBudget.PROCESS.writeBatchBytes() / 2);
 
     /** The part of the budget that a store may fill during a bulk restore. A few do so at once, while others are written. */
     private static final int SPILLS_PER_BUDGET = 8;

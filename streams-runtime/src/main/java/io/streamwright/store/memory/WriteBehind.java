@@ -87,7 +87,7 @@ final class WriteBehind implements AutoCloseable {
     /** Starts writing and flushing all commits in the background. Waits only for the previous batch. */
     void startFlush() {
         await();
-        Runnable write = takeBatch();
+        Runnable write = takeBatchInTurn();
         start(() -> {
             write.run();
             disk.flush();
@@ -97,7 +97,7 @@ final class WriteBehind implements AutoCloseable {
     /** Like {@link #startFlush}, but leaves the commits in the disk's write buffers, where a crash loses them. */
     void startWrite() {
         await();
-        start(takeBatch());
+        start(takeBatchInTurn());
     }
 
     /** Empties one store's memory, and starts writing its changes in bulk. Only a restore may advance one store alone. */
@@ -113,7 +113,7 @@ final class WriteBehind implements AutoCloseable {
     /** Like {@link #startWrite}, and then reads the disk before any later commit reaches it. */
     <T> CompletableFuture<T> readAfterWrite(Supplier<T> read) {
         await();
-        Runnable write = takeBatch();
+        Runnable write = takeBatchInTurn();
         var result = new CompletableFuture<T>();
         start(() -> {
             try {
@@ -186,6 +186,12 @@ final class WriteBehind implements AutoCloseable {
         for (EntryArena arena = arenas.poll(); arena != null; arena = arenas.poll()) {
             arena.recycle();
         }
+    }
+
+    private Runnable takeBatchInTurn() {
+        long bytes = dirtyBytes();
+        Runnable write = takeBatch();
+        return () -> memory.turns().run(bytes, write);
     }
 
     private Runnable takeBatch() {

@@ -61,18 +61,14 @@ final class ConfigSetters implements AutoCloseable {
      * Returns the options of a store's column family, which the caller must close.
      *
      * @param database the database options, which the setter may change
-     * @param writeBufferBytes the default write buffer size
+     * @param defaults stay open and unchanged
      */
-    ColumnFamilyOptions of(String store, DatabaseSettings database, long writeBufferBytes) {
+    ColumnFamilyOptions of(String store, DatabaseSettings database, ColumnFamilyOptions defaults) {
         if (setterClass.isEmpty()) {
-            return RocksDbSettings.columnFamily(writeBufferBytes);
+            return new ColumnFamilyOptions(defaults);
         }
         RocksDBConfigSetter setter = newSetter(setterClass.get());
-        StoreOptions options;
-        try (ColumnFamilyOptions defaults = RocksDbSettings.columnFamily(writeBufferBytes)) {
-            options = new StoreOptions(database, defaults);
-        }
-
+        var options = new StoreOptions(database, defaults);
         changed.add(new Changed(store, setter, options));
         setter.setConfig(store, options, configs);
         if (!options.isOwningHandle()) {

@@ -20,6 +20,8 @@ final class FamilyOptions implements AutoCloseable {
     private final ConfigSetters setters;
     private final Map<String, ColumnFamilyOptions> custom = new HashMap<>();
 
+    private int fastMemtables;
+
     /**
      * Creates the default options.
      *
@@ -40,7 +42,13 @@ final class FamilyOptions implements AutoCloseable {
 
     /** Applies the user's config setter, if any, to a store's column family. */
     void custom(String family, String store) {
-        custom.put(family, setters.of(store, shared, writeBufferBytes));
+        try (ColumnFamilyOptions own = RocksDbSettings.columnFamily(writeBufferBytes)) {
+            if (RocksDbSettings.WRITE_BUFFERS.reserveFastMemtable()) {
+                fastMemtables++;
+                RocksDbSettings.speedUpMemtables(own);
+            }
+            custom.put(family, setters.of(store, shared, own));
+        }
     }
 
     ColumnFamilyOptions of(String family) {
@@ -66,6 +74,8 @@ final class FamilyOptions implements AutoCloseable {
             setters.close();
         } finally {
             custom.values().forEach(ColumnFamilyOptions::close);
+            RocksDbSettings.WRITE_BUFFERS.releaseFastMemtables(fastMemtables);
+            fastMemtables = 0;
             defaults.close();
             database.close();
         }

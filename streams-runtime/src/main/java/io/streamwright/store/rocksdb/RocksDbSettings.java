@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.rocksdb.RocksDbLibrary;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -10,14 +11,14 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.WriteBufferManager;
 
 /**
  * The default RocksDB options. The block cache and write buffer budget are thread-safe, and shared by all databases for
  * the lifetime of the process.
  */
 final class RocksDbSettings {
-    private static final RocksDbBudget BUDGET = RocksDbBudget.ofProcess();
+    /** RocksDB gives a quarter of these threads, or at least one, to flushes and the rest to compactions. */
+    private static final int BACKGROUND_JOBS = Runtime.getRuntime().availableProcessors() + 1;
 
     /**
      * The part of the cache that is kept for indexes, filters and blocks that were read twice. The Java binding's default is
@@ -45,6 +46,7 @@ final class RocksDbSettings {
      */
     private static final long ARENA_BLOCK_BYTES = 64L << 10;
 
+    private static final long SMALLEST_ARENA_BLOCK_BYTES = 4L << 10;
     private static final int BLOCK_BYTES = 8 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int LOG_FILES = 2;
@@ -53,13 +55,14 @@ final class RocksDbSettings {
     private static final int FILE_OPENING_THREADS = 2;
 
     static final Cache CACHE;
-    private static final WriteBufferManager WRITE_BUFFERS;
+    static final WriteBuffers WRITE_BUFFERS;
     private static final BloomFilter FILTER;
 
     static {
         RocksDbLibrary.load();
-        CACHE = new LRUCache(BUDGET.cacheBytes(), DEFAULT_SHARD_BITS, false, PROTECTED_CACHE_RATIO);
-        WRITE_BUFFERS = new WriteBufferManager(BUDGET.writeBufferBytes(), CACHE, false);
+        CACHE = new LRUCache(
+                MemoryBudget.PROCESS.rocksDbCacheBytes(), DEFAULT_SHARD_BITS, false, PROTECTED_CACHE_RATIO);
+        WRITE_BUFFERS = new WriteBuffers(CACHE, MemoryBudget.PROCESS);
         FILTER = newFilter();
     }
 
@@ -76,24 +79,28 @@ final class RocksDbSettings {
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true) // it could wait for disk space without an end
-                .setWriteBufferManager(WRITE_BUFFERS)
-                .setMaxBackgroundJobs(BUDGET.backgroundJobs()) // opening grows the pools of the process to this
+                .setWriteBufferManager(WRITE_BUFFERS.manager())
+                .setMaxBackgroundJobs(BACKGROUND_JOBS) // opening grows the pools of the process to this
                 .setMaxFileOpeningThreads(FILE_OPENING_THREADS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setKeepLogFileNum(LOG_FILES);
     }
 
-    /** Returns the settings of a column family. */
+    /** Gives the memtables of a column family a filter and larger blocks. */
+    static void speedUpMemtables(ColumnFamilyOptions family) {
+        family.setArenaBlockSize(ARENA_BLOCK_BYTES).setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO);
+    }
+
+    /** Returns the settings of a column family whose memtables take memory only as they fill. */
     static ColumnFamilyOptions columnFamily(long writeBufferBytes) {
         return new ColumnFamilyOptions()
                 .setWriteBufferSize(writeBufferBytes)
-                .setArenaBlockSize(ARENA_BLOCK_BYTES)
+                .setArenaBlockSize(SMALLEST_ARENA_BLOCK_BYTES)
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
                 .setLevel0SlowdownWritesTrigger(WriteThrottle.SLOWDOWN_FILES)
                 .setLevel0StopWritesTrigger(WriteThrottle.STOP_FILES)
                 .setMemtableWholeKeyFiltering(true)
-                .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(tableFormat(CACHE, FILTER));
     }

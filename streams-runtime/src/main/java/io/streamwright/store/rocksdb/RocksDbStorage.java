@@ -321,6 +321,10 @@ final class RocksDbStorage implements CommittedStorage {
             throw named(updates.get(0).store()).failed("write a commit", e);
         }
         updates.forEach(update -> positions.put(update.store(), update.position()));
+        if (RocksDbSettings.WRITE_BUFFERS.areFull()) {
+            flush(RocksDbSettings.WRITE_BUFFERS.fillTheCache());
+        }
+        FreedMemory.PROCESS.returnIfNeeded();
     }
 
     @Override
@@ -339,6 +343,7 @@ final class RocksDbStorage implements CommittedStorage {
         } catch (RocksDBException e) {
             throw named(update.store()).failed("write restored records", e);
         }
+        FreedMemory.PROCESS.returnIfNeeded();
         positions.put(update.store(), update.position());
     }
 

@@ -2,7 +2,7 @@ package io.streamwright.benchmarks.trial;
 
 import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Pipeline;
-import io.streamwright.store.rocksdb.RocksDbBudget;
+import io.streamwright.loop.MemoryBudget;
 import java.util.Map;
 import java.util.Properties;
 
@@ -23,7 +23,7 @@ public final class EngineSettings {
     public static final Map<String, String> TUNED_CONSUMER = Map.of("max.poll.records", "5000");
 
     /** Streamwright's process-wide RocksDB block cache, which includes its write buffers. */
-    public static final long ROCKSDB_BYTES = RocksDbBudget.ofProcess().cacheBytes();
+    public static final long ROCKSDB_BYTES = MemoryBudget.PROCESS.rocksDbCacheBytes();
 
     private static final String RECORD_CACHE = "statestore.cache.max.bytes";
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.rocksdb.RocksDbLibrary;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
@@ -18,9 +19,9 @@ import org.rocksdb.RocksObject;
  * {@link #ALL_MEMTABLES_BYTES}.
  */
 final class RocksTuning implements AutoCloseable {
-    static final long BLOCK_CACHE_BYTES = 24L << 20;
-    static final long ALL_MEMTABLES_BYTES = 96L << 20;
-    private static final long BATCH_MEMTABLE_BYTES = 32L << 20;
+    static final long BLOCK_CACHE_BYTES = MemoryBudget.PROCESS.fitted(24L << 20);
+    static final long ALL_MEMTABLES_BYTES = MemoryBudget.PROCESS.fitted(96L << 20);
+    private static final long BATCH_MEMTABLE_BYTES = MemoryBudget.PROCESS.fitted(32L << 20);
     private static final long STATE_MEMTABLE_BYTES = 4L << 20;
     private static final int MEMTABLES = 3;
     /** Values from this size on are written to blob files once and never again by compaction. */
