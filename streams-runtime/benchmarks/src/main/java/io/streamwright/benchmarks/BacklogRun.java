@@ -35,12 +35,16 @@ final class BacklogRun {
     }
 
     static BacklogCost measure(Testbed testbed, Trial trial) throws IOException, InterruptedException {
+        return measure(testbed, trial, (process, durationMs) -> Thread.sleep(durationMs));
+    }
+
+    static BacklogCost measure(Testbed testbed, Trial trial, Wait wait) throws IOException, InterruptedException {
         BacklogCost cost;
         try (LogClient log = Logs.open(trial.address(), Map.of())) {
             double brokerBefore = Throughput.cpuOf(trial.brokerPid());
             long startNanos = System.nanoTime();
             try (TrialProcess process = testbed.launch(trial)) {
-                long lastResultNanos = awaitEnd(log.topics(), trial, process);
+                long lastResultNanos = awaitEnd(log.topics(), trial, process, wait);
                 cost = BacklogCost.read(
                         trial,
                         process.pid(),
@@ -51,18 +55,18 @@ final class BacklogRun {
                 process.awaitResult(Footprint.class);
             }
         }
-        testbed.check(trial, trial.input().records());
+        testbed.check(trial, trial.input().dataset().steps());
         return cost;
     }
 
     /** Waits until all input and repartitioned records are committed, and returns when the output last grew. */
-    private static long awaitEnd(LogTopics topics, Trial trial, TrialProcess process)
+    private static long awaitEnd(LogTopics topics, Trial trial, TrialProcess process, Wait wait)
             throws IOException, InterruptedException {
         var progress = new TrialProgress(trial, topics);
         Map<TopicPartition, Long> output = Map.of();
         long lastResultNanos = System.nanoTime();
         for (boolean isDone = false; !isDone; ) {
-            Thread.sleep(POLL_INTERVAL_MS);
+            wait.pass(process, POLL_INTERVAL_MS);
             process.requireNoFailure();
             isDone = progress.hasCommitted(topics.endOffsets(progress.inputs()));
             Map<TopicPartition, Long> next = topics.stableOffsets(progress.outputs());
@@ -74,5 +78,10 @@ final class BacklogRun {
             }
         }
         return lastResultNanos;
+    }
+
+    /** Passes the time between two readings of the offsets. */
+    interface Wait {
+        void pass(TrialProcess process, long durationMs) throws IOException, InterruptedException;
     }
 }

@@ -56,6 +56,14 @@ public final class BenchJob extends Job {
                     "Run the queries of Nexmark from a new JVM to their last result (default: q7, q8, q17, q19 and the large ones).")
     boolean backlog;
 
+    @Option(
+            names = "--pod",
+            paramLabel = "MIB",
+            description =
+                    "Size the JVMs for a container with this limit, and run backlogs (q8, large-rows, sum, join) beside ks-default.")
+    @Between(min = 256, max = 65_536)
+    Optional<Integer> podMebibytes = Optional.empty();
+
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
@@ -66,7 +74,7 @@ public final class BenchJob extends Job {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, cdc, scattered, failures or partitions alone).")
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, a pod, cdc, scattered, failures or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -94,7 +102,8 @@ public final class BenchJob extends Job {
             names = "--partitions",
             paramLabel = "N",
             arity = "1..*",
-            description = "The partition counts of the workload partitions (default: 8 128 512).")
+            description =
+                    "The partition counts of the workload partitions (default: 8 128 512), or in a pod (default: 4).")
     @Between(max = 1024)
     List<Integer> partitionCounts = new ArrayList<>();
 
@@ -164,7 +173,11 @@ public final class BenchJob extends Job {
         boolean sustainedOnly = plan.keySet().stream()
                 .allMatch(workload -> workload == Workload.FAILURES || Workload.NEXMARK.contains(workload));
         boolean longOnly = Set.of(Workload.CDC, Workload.SCATTERED).containsAll(plan.keySet());
-        int runs = runCount.orElse(longOnly || quick || backlog || ledgerOnly || sustainedOnly ? 1 : 3);
+        Optional<Pod> pod = podMebibytes.map(Pod::new);
+        List<String> options = new ArrayList<>(pod.map(Pod::jvmOptions).orElse(List.of("-Xmx1g")));
+        options.addAll(jvmOptions);
+        int runs =
+                runCount.orElse(pod.isPresent() || longOnly || quick || backlog || ledgerOnly || sustainedOnly ? 1 : 3);
         int seconds = measuredSeconds.orElse(sustainedOnly ? SUSTAINED_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
@@ -179,7 +192,7 @@ public final class BenchJob extends Job {
                 seconds,
                 scale);
         try (Testbed testbed =
-                new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(SUSTAINED_SECONDS))) {
+                new Testbed(directory, options, settings, seconds, measuredSeconds.orElse(SUSTAINED_SECONDS))) {
             if (recordPath) {
                 RecordPaths.print(testbed, console);
                 return true;
@@ -203,7 +216,11 @@ public final class BenchJob extends Job {
                 console.err().println(testbed.warmUpBroker() + " transactions");
             }
             for (Map.Entry<Workload, List<Engine>> part : plan.entrySet()) {
-                if (isBacklog(part.getKey())) {
+                if (pod.isPresent()) {
+                    for (int partitions : partitionCounts.isEmpty() ? List.of(4) : partitionCounts) {
+                        suite.inPod(pod.get(), part.getKey(), partitions, part.getValue());
+                    }
+                } else if (isBacklog(part.getKey())) {
                     suite.backlog(part.getKey(), part.getValue());
                 } else {
                     suite.run(part.getKey(), part.getValue());
@@ -222,6 +239,13 @@ public final class BenchJob extends Job {
         List<Engine> chosen = engineNames.equals(List.of("all"))
                 ? List.of(Engine.values())
                 : engineNames.stream().distinct().map(BenchJob::engine).toList();
+        if (podMebibytes.isPresent()) {
+            if (!Workload.POD.containsAll(workloads)) {
+                throw new UsageException("--pod runs only the workloads " + Workload.POD);
+            }
+            workloads = workloads.isEmpty() ? Workload.POD : workloads;
+            chosen = chosen.isEmpty() ? List.of(Engine.KS_DEFAULT, Engine.STREAMWRIGHT_KAFKA) : chosen;
+        }
         if (workloads.isEmpty()) {
             workloads = backlog
                     ? Workload.BACKLOG
@@ -249,7 +273,7 @@ public final class BenchJob extends Job {
     }
 
     private boolean isBacklog(Workload workload) {
-        return backlog && Workload.NEXMARK.contains(workload);
+        return podMebibytes.isPresent() || (backlog && Workload.NEXMARK.contains(workload));
     }
 
     private boolean hasCell(Engine engine) {

@@ -95,7 +95,7 @@ final class Suite {
             case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, CALLS_200, CALLS_5, BEYOND_MEMORY, PARTITIONS_64 ->
                 throughput(workload, engines, input);
             case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark(workload, engines, input);
-            case LARGE_JOIN, LARGE_SESSIONS, CDC -> backlog(workload, engines);
+            case LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> backlog(workload, engines);
             case SCATTERED -> scattered(engines);
             case KEYED_CALLS_200, KEYED_CALLS_5 -> throughput(workload, engines, input);
             case CALL_LATENCY -> {
@@ -180,6 +180,21 @@ final class Suite {
             backlogs.add(results);
         }
         costTable(String.format(Locale.ROOT, "%s, a backlog of %,d records", query, input.records()), results)
+                .print(console);
+    }
+
+    void inPod(Pod pod, Workload workload, int partitions, List<Engine> engines)
+            throws IOException, InterruptedException {
+        Input input = workload.inPod(partitions).scaled(scalePercent);
+        pod.table(
+                        String.format(
+                                Locale.ROOT, "%s, %,d records in %d partitions", workload, input.records(), partitions),
+                        repeat(
+                                engines,
+                                Trial.Mode.BACKLOG,
+                                engine -> input,
+                                Map.of(),
+                                trial -> Pod.measure(testbed, trial)))
                 .print(console);
     }
 

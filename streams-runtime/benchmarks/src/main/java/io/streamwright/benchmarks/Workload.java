@@ -24,6 +24,8 @@ enum Workload {
     LARGE_SESSIONS,
     /** A backlog of change data capture. */
     CDC,
+    /** A backlog for 125,000 rows of 2 kB. */
+    LARGE_ROWS,
     /** Updates of random rows in a state of a given size, and a restart after SIGKILL. */
     SCATTERED,
     PASS_THROUGH,
@@ -60,6 +62,8 @@ enum Workload {
     static final List<Workload> LARGE_STATE = List.of(LARGE_JOIN, LARGE_SESSIONS);
     static final List<Workload> BACKLOG = List.of(Q7, Q8, Q17, Q19, LARGE_JOIN, LARGE_SESSIONS);
 
+    static final List<Workload> POD = List.of(Q8, LARGE_ROWS, SUM, JOIN);
+
     private static final int MILLION = 1_000_000;
 
     /** Returns the input. The embedded log gets more records where it would otherwise finish during warm-up. */
@@ -81,7 +85,7 @@ enum Workload {
             case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS ->
                 new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
             case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
-            case LARGE_JOIN, LARGE_SESSIONS, CDC -> backlog();
+            case LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS, SCATTERED, FAILURES ->
@@ -89,8 +93,11 @@ enum Workload {
         };
     }
 
-    /** Returns the backlog for a query of Nexmark or for change data capture. */
+    /** Returns the backlog for a query of Nexmark, or for a workload that is always one. */
     Input backlog() {
+        if (this == LARGE_ROWS) {
+            return inPod(4);
+        }
         int millions = switch (this) {
             case Q7, Q17, Q19 -> 20;
             case Q8 -> 12; // 1.5 GB of rows
@@ -98,6 +105,16 @@ enum Workload {
             default -> 5;
         };
         return new Input(Pipeline.valueOf(name()), millions * MILLION, Nexmark.PARTITIONS, 0);
+    }
+
+    /** Returns a backlog whose state exceeds the memory that a small pod has for it. */
+    Input inPod(int partitions) {
+        return switch (this) {
+            case LARGE_ROWS -> new Input(Pipeline.LARGE_ROWS, 300_000, partitions, 125_000);
+            case SUM -> new Input(Pipeline.SUM, 3 * MILLION, partitions, MILLION);
+            case JOIN, Q8 -> new Input(Pipeline.valueOf(name()), 3 * MILLION, partitions, 0);
+            default -> throw new IllegalStateException(this + " does not run in a pod");
+        };
     }
 
     /** Returns the engines that run unless the command line names others. */
@@ -112,7 +129,7 @@ enum Workload {
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case Q7, Q17 -> Set.of(Engine.KS_TUNED, Engine.PLAIN_CLIENTS);
-                    case Q5, Q8, Q11, Q19, LARGE_JOIN, LARGE_SESSIONS, CDC -> Set.of(Engine.KS_TUNED);
+                    case Q5, Q8, Q11, Q19, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> Set.of(Engine.KS_TUNED);
                     case SCATTERED -> Set.of(Engine.KS_SAME_MEMORY);
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
@@ -147,7 +164,7 @@ enum Workload {
             case LATENCY, LATENCY_64, UNIQUE_KEYS, FAILURES -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, SCATTERED ->
+            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS, SCATTERED ->
                 engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }

@@ -31,8 +31,8 @@ public record Amounts(int records, int partitions, int keys, Pipeline pipeline) 
     }
 
     /** Adds to the sum at the start of a row. An empty row is first filled with random bytes, which no engine can compress. */
-    public static byte[] addToRow(long key, long amount, byte[] row) {
-        byte[] next = Arrays.copyOf(row, ROW_BYTES);
+    public byte[] addToRow(long key, long amount, byte[] row) {
+        byte[] next = Arrays.copyOf(row, pipeline == Pipeline.LARGE_ROWS ? 2 * ROW_BYTES : ROW_BYTES);
         long sum = Longs.fromByteArray(next) + amount;
         if (row.length == 0) {
             new SplittableRandom(key).nextBytes(next);

@@ -15,7 +15,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
         return switch (pipeline) {
             case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> new Payloads(records, partitions);
             case WORD_COUNT -> new Lines(records);
-            case SUM, WIDE_SUM, SCATTERED, COPY_AND_COUNT -> amounts();
+            case SUM, WIDE_SUM, SCATTERED, LARGE_ROWS, COPY_AND_COUNT -> amounts();
             case CDC -> new Shop(records);
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);

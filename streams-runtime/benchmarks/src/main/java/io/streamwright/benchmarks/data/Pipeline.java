@@ -15,6 +15,8 @@ public enum Pipeline {
     CDC,
     /** A sum that is kept in large rows. Not implemented for Flink. */
     SCATTERED,
+    /** The same with rows of twice the size, which are created in random order. */
+    LARGE_ROWS,
     /** Not implemented for Flink. */
     LEDGER,
     /** Lookups in a restored store. Not implemented for Flink. */

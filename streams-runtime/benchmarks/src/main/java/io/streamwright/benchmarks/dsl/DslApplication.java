@@ -62,7 +62,7 @@ public final class DslApplication {
                         trial.grace(),
                         Merging.UNDECLARED);
             case CDC -> ShopRevenue.addTo(builder, trial.inputTopics(), trial.outputTopic());
-            case SCATTERED -> sumInRows(builder, trial);
+            case SCATTERED, LARGE_ROWS -> sumInRows(builder, trial);
             case LEDGER -> ledger(builder, trial);
             case ROWS -> RowLookups.addTo(builder, trial);
             case COPY_AND_COUNT -> throw new IllegalArgumentException("CopyAndCount starts this pipeline");
@@ -126,7 +126,7 @@ public final class DslApplication {
     private static void sumInRows(StreamsBuilder builder, Trial trial) {
         builder.stream(trial.inputTopic(), Consumed.with(LONG, LONG))
                 .groupByKey()
-                .aggregate(() -> new byte[0], Amounts::addToRow, Materialized.with(LONG, BYTES))
+                .aggregate(() -> new byte[0], trial.input().amounts()::addToRow, Materialized.with(LONG, BYTES))
                 .toStream()
                 .mapValues(row -> Longs.fromByteArray(row))
                 .to(trial.outputTopic(), Produced.with(LONG, LONG));

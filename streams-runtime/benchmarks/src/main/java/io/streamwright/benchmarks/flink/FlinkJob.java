@@ -96,7 +96,7 @@ public final class FlinkJob {
             case SLOW_CALLS, FAST_CALLS ->
                 job.calls(trial.input().pipeline().service().orElseThrow());
             case Q5, Q7, Q8, Q11, Q17, Q19 -> job.nexmark();
-            case CDC, SCATTERED, LEDGER, ROWS, COPY_AND_COUNT, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
+            case CDC, SCATTERED, LARGE_ROWS, LEDGER, ROWS, COPY_AND_COUNT, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
                 throw new IllegalArgumentException(trial.input().pipeline() + " has no Flink job");
         }
         JobClient client = job.environment.executeAsync(trial.id());

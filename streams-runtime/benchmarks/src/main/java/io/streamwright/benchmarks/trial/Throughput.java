@@ -79,12 +79,17 @@ public record Throughput(
 
     /** Returns the most megabytes that a process has had in memory, or NaN. */
     public static double peakRssOf(long pid) throws IOException {
+        return mebibytesOf(pid, "VmHWM");
+    }
+
+    /** Returns a size from the status of a process; NaN without Linux's {@code /proc}. */
+    public static double mebibytesOf(long pid, String field) throws IOException {
         Path status = Path.of("/proc/" + pid + "/status");
         if (!Files.exists(status)) {
             return Double.NaN;
         }
         return Files.readAllLines(status).stream()
-                .filter(line -> line.startsWith("VmHWM:"))
+                .filter(line -> line.startsWith(field + ":"))
                 .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
                 .findFirst()
                 .orElse(Double.NaN);

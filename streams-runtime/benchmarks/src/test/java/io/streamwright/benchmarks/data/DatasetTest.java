@@ -85,7 +85,7 @@ final class DatasetTest {
                 case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> emit(row.key, Payloads.transform(row.value));
                 case WORD_COUNT ->
                     Lines.split(new String(row.value, UTF_8)).forEach(word -> add(word.getBytes(UTF_8), 1));
-                case SUM, WIDE_SUM, SCATTERED -> add(row.key, Longs.fromByteArray(row.value));
+                case SUM, WIDE_SUM, SCATTERED, LARGE_ROWS -> add(row.key, Longs.fromByteArray(row.value));
                 case JOIN ->
                     matches.stream()
                             .filter(match -> Math.abs(match.timeMs - row.timeMs) <= Events.WINDOW.toMillis())
