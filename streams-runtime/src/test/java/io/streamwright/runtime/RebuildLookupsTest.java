@@ -7,6 +7,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -16,6 +17,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
@@ -23,6 +25,7 @@ import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -136,6 +139,37 @@ final class RebuildLookupsTest {
         run("mended", mutual);
 
         assertThat(warnings).singleElement().asString().contains("looks up stores [mended] before");
+    }
+
+    @Test
+    void taskRestartsBeforeItTakesTheWaitingRecord_stillWarns() {
+        run("counts", RebuildLookupsTest::join);
+        writeUncountedOrder();
+        run("mended", RebuildLookupsTest::join);
+        write("events", "all", 20);
+
+        run("mended", RebuildLookupsTest::join);
+
+        assertFound(4);
+        assertThat(warnings).singleElement().asString().contains("later than themselves");
+    }
+
+    @Test
+    void joinWithAGracePeriodLooksUpARebuiltVersionedStore_warns() {
+        Reader delayed = (events, counts) -> events.leftJoin(
+                        counts.mapValues(
+                                count -> count,
+                                Materialized.as(Stores.persistentVersionedKeyValueStore(
+                                        counts.queryableStoreName() + "-versions", Duration.ofDays(1)))),
+                        (event, count) -> count,
+                        Joined.<String, Long, Long>as("delayed").withGracePeriod(Duration.ofSeconds(1)))
+                .to("found");
+        write("events", "all", 20);
+        run("counts", delayed);
+
+        run("mended", delayed);
+
+        assertThat(warnings).singleElement().asString().contains("[mended-versions]", "no earlier versions");
     }
 
     /** Leaves an order in its table, and the update of the count unread. */

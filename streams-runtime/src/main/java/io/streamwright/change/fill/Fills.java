@@ -68,6 +68,9 @@ public final class Fills {
             return;
         }
 
+        if (watch.isEmpty()) {
+            task.addKeeper(LookupWatch.ofEndedFill(task.context().environment().taskId()));
+        }
         var router = new FillRouter(current, part, task.context(), task.nodes(), watch);
         var fill = new TaskFill(current, ageLimits, task, router);
         task.addKeeper(fill);

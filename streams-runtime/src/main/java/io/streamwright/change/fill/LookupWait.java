@@ -13,6 +13,7 @@ import io.streamwright.task.input.Restriction;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.RowKind;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -104,6 +106,10 @@ public final class LookupWait {
                 .toList();
     }
 
+    private boolean isVersioned(String store) {
+        return Objects.requireNonNull(topology.stores().get(store)).role().kind() == RowKind.VERSIONS;
+    }
+
     private static boolean isUserCode(TopologyNode node) {
         return node instanceof ProcessorNode processor && !processor.work().isBuiltIn();
     }
@@ -174,6 +180,12 @@ public final class LookupWait {
         watch.compareTimes(part.tableJoins().waits().stream()
                 .filter(pair -> needed.contains(pair.table()) && !needed.contains(pair.stream()))
                 .toList());
+        for (String join : part.tableJoins().tableSources().keySet()) {
+            Set<String> versioned = Sets.filter(lookups.get(join), this::isVersioned);
+            if (!versioned.isEmpty()) {
+                watch.joinsVersions(join, versioned);
+            }
+        }
         if (part.sinks().stream().map(SinkNode::name).anyMatch(needed::contains)) {
             // The rows wait for this task's event time, which held work would stop. So a timer may look a store up at
             // any moment.

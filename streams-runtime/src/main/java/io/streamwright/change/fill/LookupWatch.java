@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.log.LogRecord;
+import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.InputQueue;
@@ -92,6 +93,34 @@ final class LookupWatch implements OffsetKeeper {
     private boolean lacksRows(String store) {
         return (carried.contains(store) && isConfined.getAsBoolean())
                 || stages.stream().anyMatch(stage -> stage.table().store().equals(Optional.of(store)));
+    }
+
+    /** Notes a join whose lookups go back in time. One with a grace period also makes them without getting a record. */
+    void joinsVersions(String node, Set<String> versioned) {
+        LOG.warn(
+                "task {}: node {} looks up stores {}, to which their fill gives no earlier versions. Records that are older than a row, or that wait"
+                        + " for a grace period, may not find it. Check their results. To avoid this, switch to a shadow instead",
+                task.context().environment().taskId(),
+                node,
+                versioned);
+    }
+
+    /** Warns in a task without a watch, if its predecessor has ended before a held stream continued. */
+    static OffsetKeeper ofEndedFill(TaskId task) {
+        return new OffsetKeeper() {
+            @Override
+            public void save(TopicPartition input, SavedTimes saved) {}
+
+            @Override
+            public void restore(SavedTimes committed) {
+                if (committed.get(AHEAD) != SavedTimes.NONE) {
+                    LOG.warn(
+                            "task {}: unread records from before {} have waited for a fill, and may be joined with rows that are later than themselves. If there are any, check their results",
+                            task,
+                            Instant.ofEpochMilli(committed.get(AHEAD)));
+                }
+            }
+        };
     }
 
     /** Watches the joins whose table is read while their stream is held back. */
