@@ -368,6 +368,21 @@ final class CompactedInputTest {
     }
 
     @Test
+    void compactionWasSwitchedOff_commandsDoubtGapsThatNoMarkerExplains() {
+        harness.log().topics().alterConfig("in", Map.of("cleanup.policy", "delete"), Set.of());
+        var readers = new InputReaders(ImmutableTable.of("in", "sum", InputUse.RECORDS));
+        Map<TopicPartition, Long> start = Map.of(new TopicPartition("in", 0), 0L);
+        LogClient withoutMarker =
+                changing(harness.log(), "stableOffsets|endOffsets", (partition, end) -> (Long) end - 1);
+
+        assertThat(RetainedInput.losses(harness.log(), start, readers, RetainedInput.State.EMPTY))
+                .isEmpty();
+        assertThat(RetainedInput.losses(withoutMarker, start, readers, RetainedInput.State.EMPTY))
+                .map(InputLoss::isLikely)
+                .containsExactly(false);
+    }
+
+    @Test
     void tableHasAnOutput_resetWarnsThatItKeepsDeletedRows() throws InterruptedException {
         topology = sumOfTable("none");
         run();

@@ -1,6 +1,5 @@
 package io.streamwright.change.input;
 
-import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
@@ -9,6 +8,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -46,10 +46,10 @@ public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and for a gap that could only raise a doubt. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
-private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
-private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
-private static final String LACKS_ROWS = "may have lost rows to compaction that a store is loaded from";
-private static final String LACKS_START = "has lost its first records, which a store is loaded from";
+    private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
+    private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
+    private static final String LACKS_ROWS = "may have lost rows to compaction that a store is loaded from";
+    private static final String LACKS_START = "has lost its first records, which a store is loaded from";
 
     private final LogClient log;
     private final TopicPartition partition;
@@ -101,10 +101,10 @@ private static final String LACKS_START = "has lost its first records, which a s
     }
 
     static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
-return from(log, Map.of(partition, offset)).get(0);
-}
+        return from(log, Map.of(partition, offset)).get(0);
+    }
 
-/** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
+    /** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
     public static List<InputLoss> losses(
             LogClient log, Map<TopicPartition, Long> offsets, InputReaders readers, State state) {
         return from(log, Maps.filterKeys(offsets, input -> readers.uses().containsRow(input.topic()))).stream()
@@ -129,14 +129,11 @@ return from(log, Map.of(partition, offset)).get(0);
                         ofTables,
                         "may have lost the tombstones of saved rows to delete.retention.ms",
                         mayHaveExpiredTombstones(state)
-                                && (isKnown() || startOffset == 0)
+                                && (isCleanerKnown() || startOffset == 0)
                                 && !state.keys().apply(partition).isEmpty()));
             }
             if (!ofStreams.isEmpty() && mayLackRecords(state)) {
-                losses.add(loss(
-                        ofStreams,
-                        LACKS_RECORDS,
-                        isCompactionLikelyToHarm(readers, state)));
+                losses.add(loss(ofStreams, LACKS_RECORDS, isCompactionLikelyToHarm(readers, state)));
             }
         } catch (AuthorizationException | OffsetOutOfRangeException unreadable) {
             losses.add(loss(all, "cannot be checked for lost records (" + unreadable.getMessage() + ")", false));
@@ -171,7 +168,7 @@ return from(log, Map.of(partition, offset)).get(0);
         if (offset >= endOffset) {
             return false;
         }
-        long limit = Math.min(cleanOffset(), isKnown() ? endOffset : offset + SAMPLE_OFFSETS);
+        long limit = Math.min(cleanOffset(), isCleanerKnown() ? endOffset : offset + SAMPLE_OFFSETS);
         long gap = firstGap(offset, limit);
         return gap < limit && mayHaveCompactedFrom(gap, cleanOffset(), state);
     }
@@ -179,10 +176,10 @@ return from(log, Map.of(partition, offset)).get(0);
     /** Empty stores miss the whole past of a table too. Without the settings, only a gap before the first record is no marker. */
     private boolean isCompactionLikelyToHarm(InputReaders readers, State state) {
         if (state.equals(State.EMPTY)) {
-            return isKnown() || (offset == 0 && firstGap(0, 1) == 0);
+            return isCleanerKnown() || (offset == 0 && firstGap(0, 1) == 0);
         }
         // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
-        return isKnown()
+        return isCleanerKnown()
                 && (reportedCleanOffset.get().isPresent() || !endsWithMarker())
                 && !readers.storesOn(partition.topic(), InputUse.RECORDS).isEmpty()
                 && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
@@ -190,85 +187,94 @@ return from(log, Map.of(partition, offset)).get(0);
 
     /** Returns what stores miss that are loaded from the records below the offset, where later ones may have replaced them. */
     public Optional<InputLoss> lossBelow(Set<String> stores, State state) {
-        if (offset < endOffset && mayHaveCompactedFrom(offset, cleanOffset(), state) && firstGap(startOffset, offset) < offset) {
-            return Optional.of(loss(stores, LACKS_ROWS, isKnown()));
+        if (offset < endOffset
+                && mayHaveCompactedFrom(offset, cleanOffset(), state)
+                && firstGap(startOffset, offset) < offset) {
+            return Optional.of(loss(stores, LACKS_ROWS, isCleanerKnown()));
         }
         return startOffset > 0
-                ? Optional.of(new InputLoss(
-                        partition.topic(), stores, LACKS_START, false))
+                ? Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, false))
                 : Optional.empty();
     }
 
     /** Returns what a task has probably missed that found no record at the offset. */
-List<InputLoss> lossesAtGap(InputReaders readers, boolean isTable, State state) {
-List<InputLoss> losses = new ArrayList<>();
-if (isTable && isOverdue(state) && hasMissedDeletion(state)) {
-losses.add(loss(readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
-"may have lost unread tombstones to delete.retention.ms", true));
-}
-Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
-if (!ofStreams.isEmpty() && isCleanerSuspected(state) && mayHaveCompactedFrom(offset, cleanerBound.get(), state)) {
-losses.add(loss(ofStreams, LACKS_RECORDS, true));
-}
-return losses;
-}
+    List<InputLoss> lossesAtGap(InputReaders readers, boolean isTable, State state) {
+        List<InputLoss> losses = new ArrayList<>();
+        if (isTable && isOverdue(state) && hasMissedDeletion(state)) {
+            losses.add(loss(
+                    readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
+                    "may have lost unread tombstones to delete.retention.ms",
+                    true));
+        }
+        Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
+        if (!ofStreams.isEmpty()
+                && isCleanerSuspected(state)
+                && mayHaveCompactedFrom(offset, cleanerBound.get(), state)) {
+            losses.add(loss(ofStreams, LACKS_RECORDS, true));
+        }
+        return losses;
+    }
 
-private boolean hasMissedDeletion(State state) {
-boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
-if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
-return false;
-}
-List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
-// The task runs on, so its keys may come from beyond the former end.
-return tables.isEmpty() ? isCleanerSuspected(state)
-: tables.stream().map(Supplier::get).anyMatch(keys -> !at(log, partition, offset).hasRecordsFor(keys));
-}
+    private boolean hasMissedDeletion(State state) {
+        boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
+        if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
+            return false;
+        }
+        List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
+        // The task runs on, so its keys may come from beyond the former end.
+        return tables.isEmpty()
+                ? isCleanerSuspected(state)
+                : tables.stream()
+                        .map(Supplier::get)
+                        .anyMatch(keys -> !at(log, partition, offset).hasRecordsFor(keys));
+    }
 
-/** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
-Optional<InputLoss> lossOfLoad(long gapOffset, Set<String> stores, State state) {
-if (gapOffset < startOffset) {
-return Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, true));
-}
-// An expired tombstone is a gap of its own, which the task has yet to meet.
-return offset < endOffset && isCleanerSuspected(state) && hasRecordIn(offset, cleanerBound.get())
-? Optional.of(loss(stores, LACKS_ROWS, true)) : Optional.empty();
-}
+    /** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
+    Optional<InputLoss> lossOfLoad(long gapOffset, Set<String> stores, State state) {
+        if (gapOffset < startOffset) {
+            return Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, true));
+        }
+        // An expired tombstone is a gap of its own, which the task has yet to meet.
+        return offset < endOffset && isCleanerSuspected(state) && hasRecordIn(offset, cleanerBound.get())
+                ? Optional.of(loss(stores, LACKS_ROWS, true))
+                : Optional.empty();
+    }
 
-/**
- * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
- * they and the present policy count against compaction. For an overdue reader, it takes both to clear it.
- */
-private boolean isCleanerSuspected(State state) {
-if (reportedCleanOffset.get().isPresent()) {
-return true;
-}
-if (state.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
-return false;
-}
-return isOverdue(state) ? (isKnown() && mayBeCompacted()) || !hasTransactions() : mayBeCompacted() && !hasTransactions();
-}
+    /**
+     * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
+     * they and the present policy count against compaction. For an overdue reader, it takes both to clear it.
+     */
+    private boolean isCleanerSuspected(State state) {
+        if (reportedCleanOffset.get().isPresent()) {
+            return true;
+        }
+        if (state.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
+            return false;
+        }
+        return isOverdue(state) ? isCleanerKnown() || !hasTransactions() : mayBeCompacted() && !hasTransactions();
+    }
 
-/** Returns whether a reader is further behind than a compacted topic allows for. */
-private boolean isOverdue(State state) {
-return state.ageMs() >= setting(TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
-}
+    /** Returns whether a reader is further behind than a compacted topic allows for. */
+    private boolean isOverdue(State state) {
+        return state.ageMs() >= setting(TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
+    }
 
-/** Returns whether the partition ends with a marker, or has an open transaction. */
-private boolean hasTransactions() {
-Set<TopicPartition> one = Set.of(partition);
-long highWatermark = requireNonNull(log.topics().endOffsets(one).get(partition));
-return requireNonNull(log.topics().stableOffsets(one).get(partition)) < highWatermark || endsWithMarker();
-}
+    /** Returns whether the partition ends with a marker, or has an open transaction. */
+    private boolean hasTransactions() {
+        Set<TopicPartition> one = Set.of(partition);
+        long highWatermark = requireNonNull(log.topics().endOffsets(one).get(partition));
+        return requireNonNull(log.topics().stableOffsets(one).get(partition)) < highWatermark || endsWithMarker();
+    }
 
-private boolean endsWithMarker() {
-return firstGap(endOffset - 1, endOffset) < endOffset;
-}
+    private boolean endsWithMarker() {
+        return firstGap(endOffset - 1, endOffset) < endOffset;
+    }
 
-private boolean hasRecordIn(long from, long to) {
-return !scan(from, to, any -> false);
-}
+    private boolean hasRecordIn(long from, long to) {
+        return !scan(from, to, any -> false);
+    }
 
-/** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */
+    /** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */
     private boolean mayHaveCompactedFrom(long from, long cleanOffset, State state) {
         return hasRecordIn(from, cleanOffset)
                 || (from < tombstoneHorizon().orElse(cleanOffset) && mayHaveExpiredTombstones(state));
@@ -283,17 +289,17 @@ return !scan(from, to, any -> false);
                 log.topics().tombstoneHorizons(Set.of(partition)).get(partition));
     }
 
-    /** Returns an offset that the cleaner has not passed, unless the topic had another policy. */
-private long cleanOffset() {
-return reportedCleanOffset.get().isPresent() || mayBeCompacted() ? cleanerBound.get() : 0;
-}
+    /** Returns an offset that the cleaner has not passed. The policy may have changed, so it counts only if markers explain the gaps. */
+    private long cleanOffset() {
+        return reportedCleanOffset.get().isPresent() || mayBeCompacted() || !hasTransactions() ? cleanerBound.get() : 0;
+    }
 
-/** Returns an offset that the cleaner has never passed. It keeps no record without a key. */
-private long findCleanerBound() {
+    /** Returns an offset that the cleaner has never passed. It keeps no record without a key. */
+    private long findCleanerBound() {
         if (reportedCleanOffset.get().isPresent()) {
             return Math.min(endOffset, reportedCleanOffset.get().orElseThrow());
         }
-        
+
         Set<Long> keys = new HashSet<>();
         var repeated = new AtomicLong(endOffset);
         scan(offset - SAMPLE_OFFSETS, offset + SAMPLE_OFFSETS, record -> {
@@ -313,24 +319,28 @@ private long findCleanerBound() {
                 .orElse(true);
     }
 
-    private boolean isKnown() {
-        return settings.get().isPresent() || reportedCleanOffset.get().isPresent();
+    /** Returns whether the topic is known to be compacted, or the log tells how far. */
+    private boolean isCleanerKnown() {
+        return (settings.get().isPresent() && mayBeCompacted())
+                || reportedCleanOffset.get().isPresent();
     }
 
     /** Returns 0 for a setting that is hidden, since it then protects no record. */
     private long durationMs(String name) {
-return setting(name).orElse(0L);
-}
+        return setting(name).orElse(0L);
+    }
 
-private Optional<Long> setting(String name) {
-return settings.get().map(known -> known.get(name)).map(Longs::tryParse);
-}
+    private Optional<Long> setting(String name) {
+        return settings.get().map(known -> known.get(name)).map(Longs::tryParse);
+    }
 
-private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
+    private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
         return new InputLoss(
                 partition.topic(),
                 stores,
-                isKnown() ? cause : cause + " (unless it is not compacted, which DESCRIBE_CONFIGS would show)",
+                settings.get().isPresent() || isCleanerKnown()
+                        ? cause
+                        : cause + " (unless it is not compacted, which DESCRIBE_CONFIGS would show)",
                 isLikely);
     }
 
@@ -360,7 +370,7 @@ private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
         return startOffset;
     }
 
-long endOffset() {
-return endOffset;
-}
+    long endOffset() {
+        return endOffset;
+    }
 }
