@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.rows.RegistryPrefix;
 import java.util.HashMap;
@@ -31,6 +32,9 @@ public final class EditMarks {
     /** The place of erased keys. */
     public static final String EVERYWHERE = "all stores";
 
+    /** Holds only {@link Change#UNNOTED}, which is no evidence of an edit. */
+    private static final String UNKNOWN_PLACE = "unknown place";
+
     // The entry must fit into one record. A mark takes about 25 bytes, and a key needs up to two.
     private static final int MAX_MARKS = 500;
     private static final int MAX_ERASURE_MARKS = 4_000;
@@ -45,7 +49,9 @@ public final class EditMarks {
         /** Its records have other keys or values, perhaps in another format. */
         CONVERTED,
         /** Keys were erased by a test, which saw only those that the savepoint had. */
-        TESTED
+        TESTED,
+        /** An earlier release has had the state until then. It notes neither edits nor {@link Builds}. */
+        UNNOTED
     }
 
     /** Whether an edit has replaced what an earlier record says about a key, in order of certainty. */
@@ -73,6 +79,13 @@ public final class EditMarks {
                 Maps.transformValues(Splitter.on(',').withKeyValueSeparator(':').split(note), Long::valueOf));
     }
 
+    /** Returns the entry, with the mark that an earlier release has had the state until now. */
+    public StoreRecord afterEarlierRelease(long nowMs) {
+        Draft draft = next(nowMs);
+        draft.changed(UNKNOWN_PLACE, Change.UNNOTED);
+        return draft.toRecord().orElseThrow();
+    }
+
     /** Returns the place of a topic, which stays the same under another application id. */
     public static String placeOf(String applicationId, String topic) {
         return topic.startsWith(applicationId + "-") ? StoreRecord.nameOfTopic(applicationId, topic) : "input " + topic;
@@ -80,13 +93,13 @@ public final class EditMarks {
 
     /** Returns the places that have been edited. */
     public Set<String> places() {
-        return byPlace.keySet();
+        return Sets.difference(byPlace.keySet(), Set.of(UNKNOWN_PLACE));
     }
 
     /** Returns the places with an edit that another state has not had. */
     public Set<String> placesBeyond(EditMarks other) {
         return new TreeSet<>(Maps.filterEntries(
-                        byPlace,
+                        Maps.filterKeys(byPlace, places()::contains),
                         place -> !place.getValue().entrySet().stream()
                                 .allMatch(mark -> other.has(place.getKey(), mark.getKey(), mark.getValue() - 1)))
                 .keySet());
@@ -103,6 +116,14 @@ public final class EditMarks {
 
     private boolean has(String place, String mark, long afterEdit) {
         return byPlace.getOrDefault(place, Map.of()).getOrDefault(mark, 0L) > afterEdit;
+    }
+
+    public boolean hasErasure(long afterEdit) {
+        return byPlace.getOrDefault(EVERYWHERE, Map.of()).values().stream().anyMatch(edit -> edit > afterEdit);
+    }
+
+    public boolean hasEarlierReleaseRun(long afterEdit) {
+        return has(UNKNOWN_PLACE, Change.UNNOTED, afterEdit);
     }
 
     public Verdict about(String place, byte @Nullable [] key, long afterEdit) {

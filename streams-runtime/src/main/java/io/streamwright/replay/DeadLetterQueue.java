@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultiset;
 import com.google.common.hash.HashCode;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsConfig;
@@ -222,7 +223,8 @@ public final class DeadLetterQueue {
         var batch =
                 new Batch(writer, replays, written -> progress.accept("replayed " + written + " of " + sources.size()));
         scan.history().noteReplays(writer, common);
-        Predicate<DeadLetter> selected = filter.and(scan.firstOfEachRecord());
+        Predicate<DeadLetter> selected =
+                filter.and(Predicate.not(scan.changes()::hasLostReader)).and(scan.firstOfEachRecord());
         scan.forEach((deadLetter, input) -> {
             if (input.isPresent() && selected.test(deadLetter)) {
                 batch.add(scan.replayOf(deadLetter, input.get()));
@@ -259,6 +261,7 @@ public final class DeadLetterQueue {
         Set<TopicPartition> foreign = new HashSet<>();
         Multiset<TopicPartition> sources = HashMultiset.create();
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
+        Multiset<String> unread = TreeMultiset.create();
         Set<HashCode> withEffects = new HashSet<>();
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
@@ -269,6 +272,10 @@ public final class DeadLetterQueue {
             // letter.
             if (!deadLetter.application().equals(application.id()) && (input.isPresent() || read.isEmpty())) {
                 deadLetter.source().filter(source -> !read.contains(source)).ifPresent(foreign::add);
+            }
+            if (input.isPresent() && scan.changes().hasLostReader(deadLetter)) {
+                unread.add(deadLetter.source().orElseThrow().topic());
+                return;
             }
             ofStores.addAll(scan.changes().warningsAbout(deadLetter));
             if (input.isEmpty()) {
@@ -309,6 +316,10 @@ public final class DeadLetterQueue {
         check.warnings().forEach(warnings);
         leftOut.forEachEntry(
                 (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
+        unread.forEachEntry(
+                (source, count) -> warnings.accept(
+                        count + " left out, because the application no longer reads topic " + source
+                                + ". If their results are needed, deploy its operator under the former name, and replay again"));
         if (!withEffects.isEmpty()) {
             warnings.accept(withEffects.size()
                     + " of the records may have left effects, such as store writes or output, which a replay repeats."

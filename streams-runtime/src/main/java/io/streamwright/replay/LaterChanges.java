@@ -2,6 +2,8 @@ package io.streamwright.replay;
 
 import com.google.common.base.Splitter;
 import io.streamwright.change.command.History;
+import io.streamwright.change.command.OwnTopics;
+import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
@@ -24,6 +26,7 @@ final class LaterChanges {
     private final History history;
     private final EditMarks edits;
     private final Builds builds;
+    private final boolean isOfEarlierRelease;
 
     LaterChanges(String applicationId, History history) {
         Map<String, StoreRecord> stores = history.image().deployment().stores();
@@ -31,6 +34,7 @@ final class LaterChanges {
         this.applicationId = applicationId;
         this.edits = EditMarks.in(stores);
         this.builds = new Builds(stores);
+        this.isOfEarlierRelease = InputReaders.areOfEarlierRelease(stores);
     }
 
     /** Returns why an edit keeps a record from being queued. */
@@ -52,6 +56,19 @@ final class LaterChanges {
         return erasure == Verdict.DOUBTFUL || edits.has(place, EditMarks.Change.CONVERTED, lastEdit)
                 ? Optional.of(ReplayState.UNORDERED)
                 : Optional.empty();
+    }
+
+    /** Returns whether a deployment has removed the internal topic of a record. The recorded inputs may lack those of a pattern. */
+    boolean hasLostReader(DeadLetter deadLetter) {
+        String topic = deadLetter.source().orElseThrow().topic();
+        return OwnTopics.isRepartition(applicationId, topic)
+                && history.image()
+                        .deployment()
+                        .topics()
+                        .filter(all -> all.isComplete()
+                                && !all.internal().containsKey(topic)
+                                && !all.inputs().contains(topic))
+                        .isPresent();
     }
 
     /** Returns the warnings about stores that may be wrong after a replay has taken a dead letter, or left it out. */
@@ -92,10 +109,25 @@ final class LaterChanges {
                                             + " may get an update twice, because only its failing step was skipped. Rename it to rebuild it"));
         }
         String aggregations = deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS);
+        long position = deadLetter.origin(history).history();
         // The history notes a rescale like a reset that reads nothing again.
-        if (!aggregations.isEmpty()
-                && history.isUndone(
-                        deadLetter.origin(history).history(), rewind -> rewind.backTo() == Rewind.NO_ENTRY)) {
+        boolean mayBeReset = history.isUndone(position, rewind -> rewind.backTo() == Rewind.NO_ENTRY);
+        boolean isRestored = history.isUndone(position, rewind -> rewind.backTo() != Rewind.NO_ENTRY);
+        boolean isUnnoted = isOfEarlierRelease || edits.hasEarlierReleaseRun(deadLetter.lastEdit());
+        if (isRestored && (mayBeReset || isUnnoted)) {
+            warnings.add(
+                    "a savepoint was restored since records of topic "
+                            + deadLetter.source().orElseThrow().topic()
+                            + " failed, and a reset or an earlier release may have left no note of its edits."
+                            + " If it was edited, a replay can bring back erased keys and former rows: leave their dead letters out, or repeat the edit");
+        }
+        if (!aggregations.isEmpty() && isUnnoted) {
+            warnings.add(
+                    "an earlier release has run since updates of a table were skipped. If it has rebuilt stores "
+                            + Builds.namesIn(aggregations)
+                            + ", they get those updates twice: leave them out with --since, or rename the stores afterwards to rebuild them");
+        }
+        if (!aggregations.isEmpty() && mayBeReset) {
             warnings.add(
                     "stores " + Builds.namesIn(aggregations)
                             + " get updates from before a reset or rescale. If a reset has emptied their tables, leave those out with --since, or rename the stores afterwards to rebuild them");

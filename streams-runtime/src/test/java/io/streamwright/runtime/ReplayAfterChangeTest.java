@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.EditMarks;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedTable;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
@@ -22,6 +25,7 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -276,6 +280,112 @@ final class ReplayAfterChangeTest {
                 .containsExactly(600_003);
         assertThat(replay()).isZero();
         assertThat(warnings).anyMatch(warning -> warning.startsWith("store total may lack"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void earlierReleaseHasRunSince_commandWarnsOnlyOfOlderDeadLetters(boolean startsFirst) throws InterruptedException {
+        Topology topology = totals("mapped", "total");
+        skip("adder", topology, "c", "100");
+        Savepoints tool = Savepoints.of(settings);
+        tool.restore(
+                SimulatedSavepoint.ofEarlierRelease(tool.create(directory.resolve("old"))),
+                RestoreOptions.defaults().overwriting());
+        if (startsFirst) {
+            run(topology);
+        }
+
+        replay();
+
+        assertThat(warnings)
+                .anyMatch(warning -> warning.contains("If it has rebuilt stores [total]"))
+                .anyMatch(warning -> warning.contains("no note of its edits"));
+        run(topology);
+        skip("adder", topology, "d", "100");
+        tool.restore(
+                tool.create(directory.resolve("new")), RestoreOptions.defaults().overwriting());
+        warnings.clear();
+        assertThat(replay()).isOne();
+        assertThat(warnings).noneMatch(warning -> warning.contains("earlier release"));
+        EditMarks marks = EditMarks.in(
+                new DeploymentTopic(harness.log(), "app").read().deployment().stores());
+        assertThat(marks.placesBeyond(EditMarks.in(Map.of())))
+                .as("the edits that a switch asks about")
+                .isEmpty();
+    }
+
+    @Test
+    void resetFollowsAnErasure_commandWarnsThatKeysReturn() throws InterruptedException {
+        skip("input", table(), "ann", "100");
+        edit(edit -> edit.erase("ann", new StringSerializer()));
+        ApplicationReset.of(settings).run();
+
+        replay();
+
+        assertThat(warnings).anyMatch(warning -> warning.contains("no note of its edits"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void erasedKeyComesFromTheValue_taskNamesTheStore(boolean isQueued) throws InterruptedException {
+        var builder = new StreamsBuilder();
+        KStream<String, String> input =
+                builder.<String, String>stream("in").mapValues(value -> checked("input", value));
+        input.groupBy((key, value) -> value).count(Materialized.as("by-value"));
+        input.groupByKey().count(Materialized.as("by-key"));
+        Topology topology = builder.build(settings);
+        skip("input", topology, "ann", "100");
+        if (isQueued) {
+            replay();
+        }
+        edit(edit -> edit.erase("100", new StringSerializer()));
+        replay();
+
+        assertThat(loggedBy("TaskSkips", topology)).singleElement().asString().contains("erased", "Stores [by-value]");
+    }
+
+    @Test
+    void rowIsReplayedBehindItsTablesStream_taskNamesThePresentStores() throws InterruptedException {
+        skip("input", countOfUpdates("old"), "ann", "100");
+        run(countOfUpdates("new"));
+        replay();
+
+        assertThat(loggedBy("TaskSkips", countOfUpdates("new")))
+                .singleElement()
+                .asString()
+                .contains("toStream", "stores [new]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readerOfTheRecordIsRemoved_commandOrInstanceWarns(boolean isQueued) throws InterruptedException {
+        skip("adder", totals("mapped", "total"), "c", "100");
+        if (isQueued) {
+            replay();
+        }
+
+        warnings.addAll(loggedBy("ReplayFeed", totals("mapped")));
+
+        assertThat(replay()).isZero();
+        assertThat(warnings)
+                .filteredOn(warning -> warning.contains("no longer reads topic app-all-repartition"))
+                .hasSize(1);
+    }
+
+    private List<String> loggedBy(String logger, Topology topology) {
+        return Warnings.of("io.streamwright.change.replay." + logger, () -> assertDoesNotThrow(() -> run(topology)));
+    }
+
+    private Topology countOfUpdates(String store) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>table("in", Materialized.as("rows"))
+                .mapValues(value -> value, Materialized.as(store + "-mapped"))
+                .toStream()
+                .repartition(Repartitioned.as("moved"))
+                .mapValues(value -> checked("input", value))
+                .groupByKey()
+                .count(Materialized.as(store));
+        return builder.build(settings);
     }
 
     private Topology table() {

@@ -414,6 +414,9 @@ public final class DeploymentCheck {
                 topic -> fillCheck.mayAbandon(topic, fill),
                 report);
         after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
+        if (InputReaders.areOfEarlierRelease(before)) {
+            after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(clock.nowMs()));
+        }
         String original = config.getString(StreamsConfig.SHADOW_OF_CONFIG);
         if (original != null && !image.isLive()) {
             new GapCheck(fillCheck, after, missingChangelogs, fill, report)

@@ -1,21 +1,20 @@
 package io.streamwright.change.input;
 
-import com.google.common.collect.Sets;
-import java.util.HashSet;
-import io.streamwright.control.EditMarks;
-import java.util.Optional;
 import com.google.common.base.Enums;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.EditMarks;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
@@ -26,8 +25,10 @@ import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -50,17 +51,19 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /** Returns the inputs that are read as tables. */
-static Set<String> inputsOfTables(Blueprint topology, TaskLayout layout, String applicationId) {
-var paths = new Paths(topology, layout, applicationId);
-Set<String> inputs = new HashSet<>();
-for (TableOperator table : topology.tables().all()) {
-if (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE) {
-inputs.addAll(Maps.filterValues(paths.inputsFor(List.of(new Need(table.node(), InputUse.ROWS))), InputUse.ROWS::equals).keySet());
-}
-}
-layout.internalTopics().forEach(topic -> inputs.remove(topic.name()));
-return inputs;
-}
+    static Set<String> inputsOfTables(Blueprint topology, TaskLayout layout, String applicationId) {
+        var paths = new Paths(topology, layout, applicationId);
+        Set<String> inputs = new HashSet<>();
+        for (TableOperator table : topology.tables().all()) {
+            if (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE) {
+                inputs.addAll(Maps.filterValues(
+                                paths.inputsFor(List.of(new Need(table.node(), InputUse.ROWS))), InputUse.ROWS::equals)
+                        .keySet());
+            }
+        }
+        layout.internalTopics().forEach(topic -> inputs.remove(topic.name()));
+        return inputs;
+    }
 
     /**
      * Reads the notes. Earlier releases wrote none, so their stores count as needing every record of their sources.
@@ -78,6 +81,14 @@ return inputs;
                         .orElseGet(() -> Maps.toMap(store.sources(), any -> InputUse.RECORDS))
                         .forEach((input, use) -> uses.put(input, name, use)));
         return new InputReaders(ImmutableTable.copyOf(uses));
+    }
+
+    /** Returns whether an earlier release has described the stores, which shows in the lack of any note. */
+    public static boolean areOfEarlierRelease(Map<String, StoreRecord> stores) {
+        Collection<StoreRecord> inUse =
+                Collections2.filter(stores.values(), store -> store.isStore() && !store.isOrphaned());
+        return !inUse.isEmpty()
+                && inUse.stream().noneMatch(store -> store.notes().containsKey(NOTE));
     }
 
     private static Map<String, InputUse> notedIn(StoreRecord store) {
@@ -119,12 +130,17 @@ return inputs;
     }
 
     /** Returns the tables that have only the keys of an input, and none from an edit. */
-public Set<String> tablesKeyedBy(String input, Map<String, StoreRecord> stores) {
-return Sets.filter(Sets.difference(storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),
-name -> Optional.ofNullable(stores.get(name)).flatMap(StoreRecord::partitioning).filter(rows -> rows.keyedBy().equals(Set.of(input))).isPresent());
-}
+    public Set<String> tablesKeyedBy(String input, Map<String, StoreRecord> stores) {
+        return Sets.filter(
+                Sets.difference(
+                        storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),
+                name -> Optional.ofNullable(stores.get(name))
+                        .flatMap(StoreRecord::partitioning)
+                        .filter(rows -> rows.keyedBy().equals(Set.of(input)))
+                        .isPresent());
+    }
 
-/** A node, and what a store needs of its results. */
+    /** A node, and what a store needs of its results. */
     private record Need(String node, InputUse use) {}
 
     /** Follows the needs of stores upstream, through all topics that the topology both writes and reads. */
@@ -149,10 +165,10 @@ name -> Optional.ofNullable(stores.get(name)).flatMap(StoreRecord::partitioning)
             return inputsFor(tables.ofStore(store.name())
                     .map(table -> List.of(new Need(table.node(), InputUse.ROWS)))
                     .orElseGet(() -> needs(store.processors(), InputUse.RECORDS)));
-}
+        }
 
-Map<String, InputUse> inputsFor(List<Need> own) {
-Map<String, InputUse> inputs = new HashMap<>();
+        Map<String, InputUse> inputsFor(List<Need> own) {
+            Map<String, InputUse> inputs = new HashMap<>();
             for (Need need : Traverser.<Need>forGraph(this::before).breadthFirst(own)) {
                 topicsBySource.get(need.node()).forEach(input -> inputs.merge(input, need.use(), Comparators::max));
             }

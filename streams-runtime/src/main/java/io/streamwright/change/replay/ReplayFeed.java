@@ -15,6 +15,7 @@ import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.Blueprint;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public final class ReplayFeed {
 
     final ReplayTopic topic;
     final Fills fills;
+    private final Blueprint topology;
     private final LogClient log;
     private final Executor background;
     private final Supplier<RowPaths> paths;
@@ -61,6 +63,7 @@ public final class ReplayFeed {
 
     // Guarded by this. In the order of their offsets.
     private final Map<HashCode, Queued> queued = new LinkedHashMap<>();
+    private final Set<String> checkedTopics = new HashSet<>();
     private long position;
 
     // Volatile: written under the monitor, and read without it.
@@ -78,6 +81,7 @@ public final class ReplayFeed {
 
     public ReplayFeed(Blueprint topology, Fills fills, StreamsConfig config, LogClient log, Executor background) {
         this.topic = new ReplayTopic(config.applicationId());
+        this.topology = topology;
         this.log = log;
         this.fills = fills;
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
@@ -194,6 +198,18 @@ public final class ReplayFeed {
         position = Math.max(position, stableOffset);
         inputsWithReplays = queued.values().stream().map(Queued::input).collect(Collectors.toSet());
         subscribers.forEach(this::notifyIfQueued);
+        inputsWithReplays.forEach(input -> warnIfUnread(input.topic()));
+    }
+
+    /** The records stay queued, since an instance with another topology may be taking them. */
+    private void warnIfUnread(String input) {
+        if (checkedTopics.add(input)
+                && topology.sources().stream()
+                        .noneMatch(source -> source.names(input, topic.applicationId()) || source.matches(input))) {
+            LOG.warn(
+                    "replayed records are left out, because the application no longer reads topic {}. They stay queued until a deployment reads it again",
+                    input);
+        }
     }
 
     /**

@@ -146,15 +146,42 @@ final class RowPaths {
                 any -> behind(start, this::isTable).stream()
                         .filter(name -> isTable(name)
                                 ? requireNonNull(topology.tables().ofNode(name)).kind() == Kind.OF_STREAM
-                                : !keepers.contains(name)
-                                        && node(name) instanceof ProcessorNode processor
-                                        && !processor.work().isBuiltIn())
+                                : !keepers.contains(name) && isOfUser(name))
                         .flatMap(name -> isTable(name)
                                 ? requireNonNull(topology.tables().ofNode(name)).store().stream()
                                 : storesOf(name).stream())
                         .distinct()
                         .sorted()
                         .toList());
+    }
+
+    /** Returns whether a node gets the updates of a table as a stream. */
+    boolean isInStreamOfTable(String name) {
+        return topology.tables().all().stream()
+                .anyMatch(table -> table.kind() == Kind.TO_STREAM
+                        && behind(table.node(), this::isTable).contains(name));
+    }
+
+    /** Returns the topics that a node's records reach as a stream. */
+    List<String> outputsBehind(String start) {
+        return topology.outputsOf(Set.copyOf(behind(start, this::isTable)));
+    }
+
+    /** Returns the stores in which a node's records can have other keys: those behind a topic, and those of the user's processors. */
+    List<String> rekeyedBehind(String start) {
+        Set<String> local = Set.copyOf(behind(start, name -> node(name) instanceof SinkNode));
+        return behind(start, any -> false).stream()
+                .filter(name -> !local.contains(name) || isOfUser(name))
+                .flatMap(name -> storesOf(name).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private boolean isOfUser(String name) {
+        return !isTable(name)
+                && node(name) instanceof ProcessorNode processor
+                && !processor.work().isBuiltIn();
     }
 
     /** A record cannot be told from others once it has passed a topic or a buffer. */

@@ -192,8 +192,11 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     private RowPaths.Path pathOf(Replay replay) {
-        String start = nodes.holderOf(replay.holder()).orElse(requireNonNull(sources.get(replay.input())));
-        return paths.computeIfAbsent(start, feed.paths()::from);
+        return paths.computeIfAbsent(startOf(replay), feed.paths()::from);
+    }
+
+    private String startOf(Replay replay) {
+        return nodes.holderOf(replay.holder()).orElse(requireNonNull(sources.get(replay.input())));
     }
 
     @Override
@@ -209,6 +212,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
             unit = apply(replay, input.node(), path.gates());
+        }
+        if (unit != Unit.LEFT_OUT) {
+            skips.reportReplayed(startOf(replay), replay);
         }
         KafkaException refusal = entries.send(
                 0, context.clock().nowMs(), replay.id().asBytes(), ReplayTopic.encode(outcome), LogRecord.NO_HEADERS);

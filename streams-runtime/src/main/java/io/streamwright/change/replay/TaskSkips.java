@@ -4,6 +4,8 @@ import static io.streamwright.change.replay.UpdatePaths.storesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.control.Fill;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
@@ -44,6 +46,9 @@ final class TaskSkips implements SkipImpact {
     private final Set<String> reportedAwaiting = new HashSet<>();
     private final Set<String> reportedOvertaken = new HashSet<>();
     private final Set<String> reportedOutputs = new HashSet<>();
+
+    /** The nodes at which replays have begun, with the last edits that those had seen. */
+    private final SetMultimap<String, Long> replayed = HashMultimap.create();
 
     /**
      * The stores that differ from their tables after a skip.
@@ -144,6 +149,33 @@ final class TaskSkips implements SkipImpact {
                             + " If their results depend on the order, as those of a map or set do, rename them to rebuild them (logged once)",
                     task.context().environment().taskId(),
                     stores);
+        }
+    }
+
+    /** Warns if a replayed record may undo or repeat a later change in a way that only the user's code could tell. */
+    void reportReplayed(String start, Replay replay) {
+        if (!replayed.put(start, replay.lastEdit())) {
+            return;
+        }
+        RowPaths paths = feed.paths();
+        List<String> rekeyed = paths.rekeyedBehind(start);
+        if (!rekeyed.isEmpty() && feed.edits().hasErasure(replay.lastEdit())) {
+            LOG.warn(
+                    "task {} replays records from before keys were erased. Stores {} may take their keys from the values,"
+                            + " so an erased key can return there: erase it again (logged once)",
+                    task.context().environment().taskId(),
+                    rekeyed);
+        }
+        List<String> stores = paths.statefulBehind(start);
+        List<String> outputs = paths.outputsBehind(start);
+        if (!replay.isUpdate() && paths.isInStreamOfTable(start) && !(stores.isEmpty() && outputs.isEmpty())) {
+            LOG.warn(
+                    "task {} replays a table's row behind toStream. If the row has changed since, or a rebuild has sent it again, stores {}"
+                            + " and topics {} get it late or twice. Write the row again where the last value counts, and otherwise restore a savepoint"
+                            + " from before the failure (logged once)",
+                    task.context().environment().taskId(),
+                    stores,
+                    outputs);
         }
     }
 
