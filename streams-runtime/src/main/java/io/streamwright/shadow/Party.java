@@ -86,11 +86,16 @@ final class Party implements AutoCloseable {
     }
 
     DeadLetterQueue deadLettersIn(String topic) {
+        return deadLetters(id(), topic, settings, logs);
+    }
+
+    /** Takes the settings of a user, which may be those of the other side. */
+    static DeadLetterQueue deadLetters(String id, String topic, StreamsConfig settings, LogProvider logs) {
         Map<String, Object> own = new HashMap<>(settings.originals());
-        own.put(StreamsConfig.APPLICATION_ID_CONFIG, id());
+        own.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
         own.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, topic);
         own.remove(StreamsConfig.SHADOW_OF_CONFIG);
-        return DeadLetterQueue.of(own, logs);
+        return DeadLetterQueue.of(own, logs).withProgress(line -> {});
     }
 
     /** Fences other commands, and returns all that they have asked for. */

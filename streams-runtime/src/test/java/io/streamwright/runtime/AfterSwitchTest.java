@@ -212,10 +212,12 @@ final class AfterSwitchTest {
 
     @Test
     void deadLetterWaitsInACopy_copyStaysUntilItIsReplayed() throws InterruptedException {
+        String copy = COPIES.copyOf("dead");
+        harness.createTopic(copy, 1);
+        harness.write(copy, "a", "no dead letter");
         harness.write("in", "a", "x");
         switched().close();
         ShadowCleanup byId = ShadowCleanup.of(harness.settings("application.id", "app-v2"));
-        String copy = COPIES.copyOf("dead");
 
         assertThat(byId.run()).contains("topic " + copy + " stays: dead letters wait in it");
         DeadLetterQueue.of(harness.settings("application.id", "app-v2", "errors.dead.letter.queue.topic.name", copy))
