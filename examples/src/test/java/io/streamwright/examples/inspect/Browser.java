@@ -102,9 +102,31 @@ final class Browser implements AutoCloseable {
                   .filter(node => node.offsetWidth > 0 && [...node.childNodes].some(child => child.data?.trim()))
                   .map(node => parseFloat(getComputedStyle(node).fontSize)
                     * new DOMMatrix(getComputedStyle(node.closest('.graph-canvas') ?? node).transform).a);
-                return Math.min(...sizes);
+                return Math.min(Number.MAX_SAFE_INTEGER, ...sizes);
                 """;
         return ((Number) driver.executeScript(script, selector)).doubleValue();
+    }
+
+    /** Returns whether the graph is drawn, and no box of it needs scrolling. */
+    boolean showsWholeGraph() {
+        String script = """
+                const room = document.querySelector('#graph').getBoundingClientRect();
+                const boxes = [...document.querySelectorAll('#graph .box')].map(box => box.getBoundingClientRect());
+                return boxes.length > 0 && boxes.every(box => box.width > 0 && box.left >= room.left && box.top >= room.top
+                    && box.right <= Math.min(room.right, innerWidth) && box.bottom <= Math.min(room.bottom, innerHeight));
+                """;
+        return Boolean.TRUE.equals(driver.executeScript(script));
+    }
+
+    /** Runs a check while the page gets no data. */
+    void withoutData(Runnable check) {
+        driver.executeCdpCommand("Network.enable", Map.of());
+        driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of("*/api/*")));
+        try {
+            check.run();
+        } finally {
+            driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of()));
+        }
     }
 
     @Override

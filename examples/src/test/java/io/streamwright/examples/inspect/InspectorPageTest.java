@@ -18,8 +18,11 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.FaultyLog;
+import io.streamwright.testing.LogCall;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,6 +123,7 @@ final class InspectorPageTest {
             assertThat(browser.texts("#health .pill")).containsExactly("ERROR", "not live", "not ready");
             assertThat(browser.find("#banner").getText())
                     .matches("The application has failed\\. \\w+: .*INVALID_CONF.*");
+            assertThat(browser.texts("#error-count.alert")).hasSize(1);
             browser.screenshot("handlers");
             assertThat(browser.consoleErrors()).isEmpty();
 
@@ -152,10 +157,83 @@ final class InspectorPageTest {
                         .containsPattern("3 (in,|→) 2")
                         .contains("% busy"));
                 browser.screenshot("sixteen");
+                assertThat(browser.showsWholeGraph()).isTrue();
                 assertThat(browser.texts(".operator")).hasSizeGreaterThanOrEqualTo(16);
                 assertThat(browser.smallestTextPx("#graph")).isGreaterThanOrEqualTo(MIN_TEXT_PX);
             }
         }
+    }
+
+    @Test
+    void switchToAShadow_headerTellsTheThreeRolesApart() throws IOException, InterruptedException {
+        StreamsBuilder builder = new StreamsBuilder();
+        KStream<String, String> stream = builder.stream("in");
+        for (int stage = 0; stage < 4; stage++) {
+            stream = stream.filter((key, value) -> !key.isEmpty()).repartition().mapValues(value -> value.strip());
+        }
+        stream.to("out");
+        Topology topology = builder.build();
+        Map<String, String> next =
+                Map.of("application.id", "next", "shadow.of", "sample", "bootstrap.servers", "memory:roles");
+        try (SampleApp original = new SampleApp(topology, "memory:roles", 1, directory, Map.of());
+                SampleApp shadow = new SampleApp(topology, "memory:roles", 1, directory, next)) {
+            shadow.write(Map.of("a", "1"));
+            original.awaitCaughtUp();
+            assertOpensAs(original, "production", "RUNNING", "live", "ready");
+            assertOpensAs(shadow, "shadow of sample", "RUNNING", "live", "ready");
+
+            ShadowSwitch.of(next).run(Duration.ofSeconds(90));
+
+            eventually(() -> assertThat(browser.texts("#role")).containsExactly("production"));
+            assertOpensAs(original, "retired for next", "RETIRED", "live", "not ready");
+            assertThat(browser.find("#waits").getText()).contains("Stop this instance");
+            browser.screenshot("retired");
+        }
+    }
+
+    private static void assertOpensAs(SampleApp instance, String... pills) {
+        browser.open(instance.url());
+        eventually(() -> {
+            assertThat(browser.texts(".masthead .pill")).containsExactly(pills);
+            assertThat(browser.find("#instance").getText())
+                    .endsWith("pid " + ProcessHandle.current().pid());
+            assertThat(browser.showsWholeGraph()).isTrue();
+        });
+        assertThat(browser.consoleErrors()).isEmpty();
+    }
+
+    @Test
+    void retryHasSucceeded_badgeIsNoAlert() throws InterruptedException {
+        FaultyLog faults = new FaultyLog();
+        try (SampleApp sample = new SampleApp(copy(), "memory:retry", 1, directory, Map.of(), faults)) {
+            faults.at(LogCall.COMMIT).times(1).fail(() -> new TimeoutException("no response"));
+            sample.write(Map.of("a", "1"));
+            sample.awaitCaughtUp();
+
+            browser.open(sample.url());
+
+            eventually(
+                    () -> assertThat(browser.texts("#error-count:not(.alert)")).containsExactly("1"));
+        }
+    }
+
+    @Test
+    void dataHasNotArrived_noViewIsBlank() {
+        try (SampleApp sample = new SampleApp(copy(), "memory:loading", 1, directory, Map.of())) {
+            browser.withoutData(() -> {
+                browser.open(sample.url());
+                assertThat(browser.texts("#graph, #waits")).hasSize(2).allMatch(text -> text.contains("…"));
+                for (String view : List.of("tasks", "operators", "errors", "settings")) {
+                    showView(view);
+                    eventually(
+                            () -> assertThat(browser.find("#" + view).getText()).isEqualTo("Loading…"));
+                }
+            });
+        }
+    }
+
+    private static Topology copy() {
+        return new Topology().addSource("read", "in").addSink("write", "out", "read");
     }
 
     @Test
@@ -171,10 +249,12 @@ final class InspectorPageTest {
                 assertThat(browser.texts(".operator.flowing")).hasSizeGreaterThanOrEqualTo(100);
             });
             browser.screenshot("large-overview");
+            assertThat(browser.showsWholeGraph()).isTrue();
             assertThat(browser.smallestTextPx("#graph")).isGreaterThanOrEqualTo(MIN_TEXT_PX);
             browser.find("#graph-search").sendKeys("latest-7", Keys.ENTER);
             assertThat(browser.find("#details").getText()).contains("latest-7", "InspectorPageTest.java:");
             browser.screenshot("large-search");
+            assertThat(browser.smallestTextPx("#graph")).isBetween(MIN_TEXT_PX, 20.0);
 
             showView("operators");
             eventually(() -> assertThat(browser.texts("#operators tbody tr")).hasSizeGreaterThanOrEqualTo(100));
@@ -191,7 +271,7 @@ final class InspectorPageTest {
 
     @Test
     void twoInstances_pageShowsItsShare_andEachSentenceOnce() throws IOException {
-        Topology copy = new Topology().addSource("read", "in").addSink("write", "out", "read");
+        Topology copy = copy();
         try (KafkaBroker broker = KafkaBroker.start(Map.of());
                 SampleApp one = new SampleApp(copy, broker.address(), 8, directory.resolve("one"), Map.of());
                 SampleApp other = new SampleApp(copy, broker.address(), 8, directory.resolve("other"), Map.of())) {

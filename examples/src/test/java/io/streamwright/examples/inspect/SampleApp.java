@@ -6,6 +6,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
@@ -24,6 +25,11 @@ final class SampleApp implements AutoCloseable {
     private final TopicWriter<String, String> input;
 
     SampleApp(Topology topology, String address, int partitions, Path state, Map<String, ?> settings) {
+        this(topology, address, partitions, state, settings, Logs.installed());
+    }
+
+    SampleApp(
+            Topology topology, String address, int partitions, Path state, Map<String, ?> settings, LogProvider logs) {
         Map<String, Object> all = new HashMap<>(Map.of(
                 "application.id",
                 "sample",
@@ -46,7 +52,7 @@ final class SampleApp implements AutoCloseable {
         log.topics().createIfMissing(new TopicSpec("in", partitions, Map.of()));
         log.topics().createIfMissing(new TopicSpec("out", partitions, Map.of()));
         input = TopicWriter.open(log, "in", new StringSerializer(), new StringSerializer(), "input");
-        app = new StreamsApp(topology, new StreamsConfig(all));
+        app = new StreamsApp(topology, new StreamsConfig(all), logs);
         app.start();
     }
 

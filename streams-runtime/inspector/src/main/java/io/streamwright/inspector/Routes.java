@@ -5,7 +5,9 @@ import static io.streamwright.StreamsConfig.INSPECT_SHOW_DATA_CONFIG;
 import com.google.common.base.Suppliers;
 import io.streamwright.runtime.Inspector;
 import io.streamwright.runtime.InstanceStatus;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -22,6 +24,7 @@ final class Routes implements AutoCloseable {
     private final Inspector.Instance instance;
     private final History history;
     private final Supplier<TopologyView> topology;
+    private final Supplier<String> name = Suppliers.memoize(Routes::nameOfProcess);
     private final ReadThreads views;
 
     /** Separate from {@link #views}, so that tails that wait for a broker do not hold up metrics. */
@@ -43,7 +46,8 @@ final class Routes implements AutoCloseable {
             case READY -> health(instance.status().readiness());
             case "/metrics" -> views.call(() -> PrometheusFormat.of(MetricSample.all(instance.metrics())));
             case "/api/metrics" -> views.call(() -> Response.json(MetricSample.all(instance.metrics())));
-            case "/api/status" -> Response.json(instance.status());
+            case "/api/status" -> Response.json(StatusView.of(instance));
+            case "/api/instance" -> Response.json(name.get());
             case "/api/history" ->
                 Response.json(history.after(
                         parameters.number("after", 0, Long.MAX_VALUE).orElse(0L)));
@@ -59,6 +63,15 @@ final class Routes implements AutoCloseable {
             case "/api/lookup" -> userData(() -> StoreLookUp.read(instance, parameters));
             default -> Assets.get(path);
         };
+    }
+
+    private static String nameOfProcess() {
+        String process = "pid " + ProcessHandle.current().pid();
+        try {
+            return InetAddress.getLocalHost().getHostName() + ", " + process;
+        } catch (UnknownHostException unresolved) {
+            return process;
+        }
     }
 
     private static Response health(InstanceStatus.Health health) {

@@ -18,6 +18,9 @@ import * as tasks from './views/tasks.js';
 const POLL_INTERVAL_MS = 2000;
 const VIEWS = new Map(Object.entries({overview, tasks, operators, errors, data, settings}));
 const STATE_TONES = {RUNNING: 'good', ERROR: 'bad', PENDING_ERROR: 'bad'};
+const ROLE_TONES = {PRODUCTION: 'good', SHADOW: 'warn', RETIRED: 'bad'};
+/** The outcomes of errors that have cost no record, and need nobody's attention. */
+const HARMLESS_OUTCOMES = ['RECOVERED', 'TASK_CLOSED'];
 
 let view;
 let lastStatus;
@@ -55,6 +58,7 @@ async function poll() {
     VIEWS.forEach(each => each.observe?.(lastStatus));
     await view.refresh?.(lastStatus);
     showBanner(problemOf(lastStatus), false);
+    setText(byId('instance'), await get('instance'));
   } catch (error) {
     const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';
     showBanner(`No update${since}: ${error.message}. Retrying…`, true);
@@ -70,12 +74,15 @@ function problemOf({liveness, readiness, errors}) {
   return readiness.ok ? '' : `Not ready. ${readiness.reason}`;
 }
 
-function showHeader({applicationId, state, liveness, readiness, errors}) {
-  document.title = `${applicationId} · Streamwright`;
+function showHeader({applicationId, role, state, liveness, readiness, errors}) {
+  document.title = `${applicationId}${role.counterpart ? ` (${role.text})` : ''} · Streamwright`;
   setText(byId('application'), applicationId);
+  patch(byId('role'), role.kind in ROLE_TONES ? [pill(ROLE_TONES[role.kind], role.text)] : []);
+  byId('error-count').classList.toggle('alert', errors.some(error => !HARMLESS_OUTCOMES.includes(error.outcome)));
   setText(byId('error-count'), errors.length > 0 ? String(errors.length) : '');
   const check = (name, {ok, reason}) => Object.assign(pill(ok ? 'good' : 'bad', ok ? name : `not ${name}`), {title: reason});
-  patch(byId('health'), [pill(STATE_TONES[state] ?? 'warn', state), check('live', liveness), check('ready', readiness)]);
+  const shownState = role.kind === 'RETIRED' && state === 'RUNNING' ? 'RETIRED' : state;
+  patch(byId('health'), [pill(STATE_TONES[shownState] ?? 'warn', shownState), check('live', liveness), check('ready', readiness)]);
 }
 
 /** Says which part of the application the page shows. Only instances with routed queries know each other's address. */

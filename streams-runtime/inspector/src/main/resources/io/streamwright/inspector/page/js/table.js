@@ -9,14 +9,15 @@ export class Table {
   #head = element('tr', {});
   #body = element('tbody', {});
   #table = element('table', {}, element('thead', {}, this.#head), this.#body);
-  #notice = element('p', {class: 'empty', hidden: ''});
+  #notice = element('p', {class: 'empty'});
   #rows = [];
   #sorting;
 
-  constructor(container, columns) {
+  /** The first notice stands until there are rows to show. */
+  constructor(container, columns, firstNotice = 'Loading…') {
     this.#columns = columns;
     this.#head.append(...columns.map(column => this.#heading(column)));
-    this.#table.hidden = true;
+    this.show([], firstNotice);
     container.append(this.#table, this.#notice);
   }
 
@@ -24,7 +25,7 @@ export class Table {
   show(rows, notice) {
     this.#rows = rows;
     this.#notice.textContent = notice;
-    this.#notice.hidden = rows.length > 0;
+    this.#notice.hidden = rows.length > 0 || notice === '';
     this.#table.hidden = rows.length === 0;
     this.#render();
   }

@@ -1,20 +1,22 @@
 import {element} from './dom.js';
 
-const SCROLLBAR_WIDTH = 18;
 const MAX_SCALE = 1.5;
 const MIN_SCALE = 0.05;
 /** Below this scale the details of a box, set in 12 px, would be smaller than 11 px. */
 const DETAIL_SCALE = 0.92;
-/** The first view scrolls rather than shrink below this scale, at which the brief captions of graph.css have 11 px. */
-const MIN_FIRST_SCALE = 0.44;
+/** Below this scale the same holds for the brief captions of graph.css, so a box shows only its name. */
+const BRIEF_SCALE = 0.44;
+/** Below this scale not even a name fits. */
+const NAME_SCALE = 0.22;
 
-/** Shows a canvas in a scrolling container, with zoom by Ctrl and the wheel, and panning by drag. */
+/** Shows a canvas in a scrolling container, with zoom by Ctrl and the wheel, and panning by drag. It shows all until the user zooms. */
 export class Viewport {
   #container;
   #canvas;
   #frame;
   #size;
   #scale = 1;
+  #isFitted = true;
 
   constructor(container, canvas, size) {
     this.#container = container;
@@ -24,11 +26,14 @@ export class Viewport {
     container.replaceChildren(this.#frame);
     container.addEventListener('pointermove', event => this.#drag(event));
     container.addEventListener('wheel', event => this.#pinch(event), {passive: false});
-    this.#setScale(this.#firstScale());
+    this.fit();
+    // A banner or the window can change the room. A hidden container has none.
+    new ResizeObserver(() => this.#isFitted && container.offsetWidth > 0 && this.fit()).observe(container, {box: 'border-box'});
   }
 
   fit() {
     this.#setScale(this.#fittingScale());
+    this.#isFitted = true;
   }
 
   /** Zooms around a point of the container, by default its centre. */
@@ -50,25 +55,21 @@ export class Viewport {
     box.scrollIntoView({block: place, inline: place});
   }
 
-  /** Shows the whole graph if it stays readable, and otherwise as much of its width as does. */
-  #firstScale() {
-    const fitting = this.#fittingScale();
-    const fittingWidth = Math.min(1, (this.#container.clientWidth - SCROLLBAR_WIDTH) / this.#size.width);
-    return fitting >= MIN_FIRST_SCALE ? fitting : Math.max(fittingWidth, MIN_FIRST_SCALE);
-  }
-
   #fittingScale() {
     const {offsetWidth, offsetHeight} = this.#container;
     return Math.min(1, (offsetWidth - 2) / this.#size.width, (offsetHeight - 3) / this.#size.height);
   }
 
   #setScale(scale) {
-    this.#scale = Math.min(MAX_SCALE, Math.max(MIN_SCALE, scale));
+    this.#isFitted = false;
+    this.#scale = Math.min(MAX_SCALE, Math.max(Math.min(MIN_SCALE, this.#fittingScale()), scale));
     this.#frame.style.width = `${this.#size.width * this.#scale}px`;
     this.#frame.style.height = `${this.#size.height * this.#scale}px`;
     this.#canvas.style.transform = `scale(${this.#scale})`;
     this.#canvas.style.setProperty('--scale', this.#scale);
     this.#canvas.classList.toggle('far', this.#scale < DETAIL_SCALE);
+    this.#canvas.classList.toggle('names', this.#scale < BRIEF_SCALE);
+    this.#canvas.classList.toggle('outline', this.#scale < NAME_SCALE);
   }
 
   #drag(event) {

@@ -4,6 +4,7 @@ import {words} from './format.js';
 
 const KINDS = new Map([
   ['STOPPED', ['Stopped', 'bad']],
+  ['RETIRED', ['Retired', 'bad']],
   ['BROKER', ['Broker', 'bad']],
   ['DISK', ['Disk space', 'bad']],
   ['UNKNOWN', ['Standstill', 'bad']],

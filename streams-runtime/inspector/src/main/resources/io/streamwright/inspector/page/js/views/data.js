@@ -23,7 +23,7 @@ const tail = new Table(byId('tail'), [
     style: 'wide data',
     cell: record => [orNull(record.value), ...record.headers.map(({key, value}) => element('small', {}, `${key}: ${value}`))],
   },
-]);
+], '');
 
 const lookUp = new Table(byId('lookup'), [
   {title: 'Task', cell: entry => entry.task},
@@ -31,7 +31,7 @@ const lookUp = new Table(byId('lookup'), [
   {title: 'Window end (UTC)', cell: entry => format.eventTime(entry.windowEndMs)},
   {title: 'Timestamp (UTC)', cell: entry => format.eventTime(entry.timestampMs)},
   {title: 'Value', style: 'wide data', cell: entry => entry.value},
-]);
+], '');
 
 setOptions(tailForm.elements.keyFormat, FORMATS, format.words);
 setOptions(tailForm.elements.valueFormat, FORMATS, format.words);
@@ -99,6 +99,7 @@ function onSubmit(form, table, read) {
     event.preventDefault();
     const button = form.querySelector('button');
     button.disabled = true;
+    table.show([], 'Loading…');
     try {
       await read(Object.fromEntries(new FormData(form)));
     } catch (error) {

@@ -68,7 +68,6 @@ function showWaits(tasks) {
 function drawGraph(topology) {
   graph = new Graph(topology, item => select(item === selected ? undefined : item));
   viewport = new Viewport(byId('graph'), graph.canvas, topology.bounds);
-  graph.canvas.querySelector('.box')?.scrollIntoView({block: 'center', inline: 'nearest'});
   byId('zoom-in').addEventListener('click', () => viewport.zoom(ZOOM_STEP));
   byId('zoom-out').addEventListener('click', () => viewport.zoom(1 / ZOOM_STEP));
   byId('zoom-fit').addEventListener('click', () => viewport.fit());

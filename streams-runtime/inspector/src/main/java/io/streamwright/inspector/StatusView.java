@@ -1,0 +1,17 @@
+package io.streamwright.inspector;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.streamwright.runtime.ApplicationRole;
+import io.streamwright.runtime.Inspector;
+import io.streamwright.runtime.InstanceStatus;
+import java.util.Optional;
+
+/** The status of an instance with its application's role, as one JSON object. */
+record StatusView(@JsonUnwrapped InstanceStatus status, Role role) {
+    record Role(ApplicationRole.Kind kind, Optional<String> counterpart, String text) {}
+
+    static StatusView of(Inspector.Instance instance) {
+        ApplicationRole role = instance.role();
+        return new StatusView(instance.status(), new Role(role.kind(), role.counterpart(), role.toString()));
+    }
+}
