@@ -38,7 +38,10 @@ final class MainTest {
                         "quakes        Aggregates",
                         "flights       Compares",
                         "cdc           Joins",
-                        "reset         Resets");
+                        "reset         Resets",
+                        "compare       Compares",
+                        "switch        Retires",
+                        "clear-up      Deletes");
     }
 
     @Test
