@@ -418,6 +418,16 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void storedLeftJoinBecomesAnInnerJoin_warnsOfItsStore() {
+        run((orders, others) -> to(orders.leftJoin(others, (order, other) -> 1L, Materialized.as("joined"))), "a=1");
+        Topology inner =
+                build((orders, others) -> to(orders.join(others, (order, other) -> 1L, Materialized.as("joined"))));
+
+        assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(inner)))
+                .anyMatch(line -> line.contains("store joined keeps its rows"));
+    }
+
+    @Test
     void mappingBecomesAFilterWithAStore_isCorrected() {
         run(MAPPED, "a=1", "b=0");
 

@@ -469,6 +469,7 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
                 stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
         Ancestry.addTo(records, topology.tables());
+        new DslMethods(topology).addTo(records);
         Surroundings.addTo(records, topology);
         InputReaders.of(topology, layout, applicationId).addTo(records);
         return records;

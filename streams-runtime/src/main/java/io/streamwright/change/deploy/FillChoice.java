@@ -221,9 +221,13 @@ final class FillChoice {
             return true;
         }
         if (!table.isBuffer()
-                && (other.isPresent() || tables.before(table).stream().anyMatch(this::startsEmpty))) {
+                && (other.isPresent()
+                        || DslMethods.differ(
+                                changes.before().get(name), changes.now().get(name))
+                        || tables.before(table).stream().anyMatch(this::startsEmpty))) {
             report.doubtful(
-                    name, "keeps its rows, although the tables before it have changed. Rename it to rebuild it");
+                    name,
+                    "keeps its rows, although its operator or the tables before it have changed. Rename it to rebuild it");
         }
         return false;
     }

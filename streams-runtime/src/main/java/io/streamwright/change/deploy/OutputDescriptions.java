@@ -7,7 +7,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.CallSite;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
@@ -16,43 +15,39 @@ import io.streamwright.topology.TopologyNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serializer;
 
 /** Describes the outputs of a topology so that a later start can tell whether they get other rows. No generated name is part of that. */
 final class OutputDescriptions {
-    private static final Set<String> PASSING_RECORDS_ON = Set.of("peek", "repartition", "suppress", "writeTo");
-
     private final Blueprint topology;
     private final StreamsConfig config;
     private final Flow flow;
     private final Map<String, Ancestry> ancestries;
-    private final Map<String, CallSite> callSites = new HashMap<>();
+    private final DslMethods methods;
 
     OutputDescriptions(Blueprint topology, StreamsConfig config) {
         this.topology = topology;
         this.config = config;
         this.flow = new Flow(topology);
         this.ancestries = Ancestry.of(topology.tables());
-        topology.subTopologies().forEach(part -> callSites.putAll(part.callSites()));
+        this.methods = new DslMethods(topology);
     }
 
     TableOutput of(OutputPath path) {
         SinkNode sink = (SinkNode) Iterables.getOnlyElement(topology.nodes(Set.of(path.sink())));
         List<String> ofStream = stepsBehindStream(path, sink);
         List<String> steps = new ArrayList<>(ofStream);
-        steps.addAll(methodsOfDerived(
+        steps.addAll(methods.ofDerived(
                 path.tables().stream().filter(table -> table.store().isEmpty())));
         List<String> operators = new ArrayList<>(ofStream);
         for (TableOperator stream : path.streams()) {
             operators.add(Objects.requireNonNull(ancestries.get(stream.node())).operators());
-            operators.addAll(methodsOfDerived(topology.tables().before(stream).stream()));
+            operators.addAll(methods.ofDerived(topology.tables().before(stream).stream()));
         }
         Collections.sort(operators);
         return new TableOutput(
@@ -73,24 +68,13 @@ final class OutputDescriptions {
         path.streams()
                 .forEach(stream -> between.addAll(Sets.difference(flow.from(stream.node()), Set.of(stream.node()))));
         between.retainAll(flow.to(Set.of(sink.name())));
-        List<String> steps = new ArrayList<>(methodsOf(topology.nodes(between).stream()
+        List<String> steps = new ArrayList<>(methods.of(topology.nodes(between).stream()
                 .filter(ProcessorNode.class::isInstance)
                 .map(TopologyNode::name)));
         if (sink.partitioner() != null && !path.isOfDatabase()) {
             steps.add("partitioner");
         }
         return steps;
-    }
-
-    private List<String> methodsOfDerived(Stream<TableOperator> tables) {
-        return methodsOf(tables.filter(TableOperator::isDerived).map(TableOperator::node));
-    }
-
-    private List<String> methodsOf(Stream<String> nodes) {
-        return nodes.flatMap(node -> Stream.ofNullable(callSites.get(node)))
-                .map(CallSite::method)
-                .filter(method -> !PASSING_RECORDS_ON.contains(method))
-                .toList();
     }
 
     /** Gives {@code StringSerde} and {@code StringSerializer} one name. That of a lambda or proxy would differ between processes. */
