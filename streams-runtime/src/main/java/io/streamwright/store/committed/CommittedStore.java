@@ -31,7 +31,7 @@ public interface CommittedStore {
     /** Returns whether open iterators are unaffected by later writes. */
     boolean hasSnapshotIterators();
 
-    /** Returns the values of several keys, in their order; null for an absent key. */
+    /** Returns the values of several keys, in their order; null for an absent key. If they are large, the list may end early. */
     default List<byte @Nullable []> getAll(List<Bytes> keys) {
         List<byte @Nullable []> values = new ArrayList<>();
         keys.forEach(key -> values.add(get(key)));

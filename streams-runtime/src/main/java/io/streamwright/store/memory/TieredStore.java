@@ -180,7 +180,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } finally {
             lock.shared().unlock();
         }
-        cache(readVersion, missing, values);
+        cache(readVersion, missing.subList(0, values.size()), values);
     }
 
     private void cache(long readVersion, List<Bytes> keys, List<byte @Nullable []> values) {

@@ -4,13 +4,16 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 
 /**
  * A snapshot iterator over a range of a column family.
@@ -18,37 +21,38 @@ import org.rocksdb.Slice;
  * <p>Owner: the thread that opened it.
  */
 final class RocksDbIterator implements BytesIterator {
-    private final RocksDbStore store;
+    private final Function<RocksDBException, RuntimeException> failures;
+    private final KeyRange range;
     private final boolean forward;
     private final ReadOptions options;
     /**
      * The lower and upper key bounds of the range. RocksDB does not copy them, so they stay open until the iterator
      * closes.
      */
-    private final List<Slice> bounds;
+    private final List<Slice> bounds = new ArrayList<>();
 
     private final RocksIterator entries;
     /** The current key; null when exhausted. */
     private @Nullable Bytes key;
 
-    private RocksDbIterator(
-            RocksDbStore store, boolean forward, ReadOptions options, List<Slice> bounds, RocksIterator entries) {
-        this.store = store;
-        this.forward = forward;
-        this.options = options;
-        this.bounds = bounds;
-        this.entries = entries;
-    }
+    private boolean hasGivenUp;
 
     /**
-     * Opens an iterator positioned at the first entry.
+     * Creates an iterator, which has no entry until it is started.
      *
      * @param options selects the snapshot to read; closed with the iterator
      */
-    static RocksDbIterator open(
-            RocksDbStore store, RocksDB database, ReadOptions options, KeyRange range, boolean forward) {
-        store.compaction().read(1);
-        List<Slice> bounds = new ArrayList<>();
+    RocksDbIterator(
+            RocksDB database,
+            ColumnFamilyHandle family,
+            ReadOptions options,
+            KeyRange range,
+            boolean forward,
+            Function<RocksDBException, RuntimeException> failures) {
+        this.failures = failures;
+        this.range = range;
+        this.forward = forward;
+        this.options = options;
         if (range.start() != null) {
             Slice lower = new Slice(range.start().get());
             bounds.add(lower);
@@ -59,15 +63,43 @@ final class RocksDbIterator implements BytesIterator {
             bounds.add(upper);
             options.setIterateUpperBound(upper);
         }
-        RocksIterator entries = database.newIterator(store.family(), options);
-        RocksDbIterator iterator = new RocksDbIterator(store, forward, options, bounds, entries);
+        this.entries = database.newIterator(family, options);
+    }
+
+    /** Moves to the first entry. */
+    void start() {
         if (forward) {
             entries.seekToFirst();
         } else {
             entries.seekToLast();
         }
-        iterator.readKey();
-        return iterator;
+        readKey();
+    }
+
+    /** Moves to the first entry of a remainder of the range. */
+    void startIn(KeyRange rest) {
+        Bytes bound = forward ? rest.start() : rest.end();
+        if (bound == null) {
+            start();
+        } else if (forward) {
+            entries.seek(bound.get());
+            readKey();
+        } else {
+            entries.seekForPrev(bound.get());
+            readKey();
+            if (bound.equals(key)) {
+                advance();
+            }
+        }
+    }
+
+    KeyRange range() {
+        return range;
+    }
+
+    /** Returns whether the iterator has ended early, at more deletions than its options let it skip. */
+    boolean hasGivenUp() {
+        return hasGivenUp;
     }
 
     private void readKey() {
@@ -79,8 +111,13 @@ final class RocksDbIterator implements BytesIterator {
         try {
             entries.status();
         } catch (RocksDBException e) {
-            close();
-            throw store.failed("iterate", e);
+            hasGivenUp = options.maxSkippableInternalKeys() > 0
+                    && e.getStatus() != null
+                    && e.getStatus().getCode() == Status.Code.Incomplete;
+            if (!hasGivenUp) {
+                close();
+                throw failures.apply(e);
+            }
         }
     }
 

@@ -18,12 +18,14 @@ import org.rocksdb.Snapshot;
 final class RocksDbSnapshot implements CommittedSnapshot {
     private final RocksDbStore store;
     private final RocksDB database;
+    private final long gapsVersion;
     private final Snapshot snapshot;
     private final ReadOptions asOfIt;
 
     RocksDbSnapshot(RocksDbStore store, RocksDB database) {
         this.store = store;
         this.database = database;
+        this.gapsVersion = store.gaps().version();
         this.snapshot = database.getSnapshot();
         this.asOfIt = new ReadOptions().setSnapshot(snapshot);
     }
@@ -40,7 +42,7 @@ final class RocksDbSnapshot implements CommittedSnapshot {
 
     @Override
     public BytesIterator iterate(KeyRange range, boolean forward) {
-        return RocksDbIterator.open(store, database, new ReadOptions().setSnapshot(snapshot), range, forward);
+        return GapSkippingIterator.open(store, new ReadOptions().setSnapshot(snapshot), gapsVersion, range, forward);
     }
 
     @Override

@@ -305,6 +305,7 @@ final class RocksDbStorage implements CommittedStorage {
                 if (update.dropped().isPresent()) {
                     drop(batch, store, update.dropped().get());
                 }
+                store.gaps().startWrite();
                 var rows = new BatchRows(batch, store);
                 update.changes().forEach(rows);
                 store.compaction()
@@ -319,6 +320,8 @@ final class RocksDbStorage implements CommittedStorage {
             DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
+        } finally {
+            updates.forEach(update -> named(update.store()).gaps().endWrite());
         }
         updates.forEach(update -> positions.put(update.store(), update.position()));
         if (RocksDbSettings.WRITE_BUFFERS.areFull()) {
@@ -338,10 +341,13 @@ final class RocksDbStorage implements CommittedStorage {
         try (WriteBatch batch = new WriteBatch()) {
             putProgress(batch, update);
             throttle(List.of(update), FlushLimits.DEFAULT.writeBufferBytes()); // the usual size of such a file
+            named(update.store()).gaps().startBulkWrite();
             ingestion.prepare(update.changes(), batch);
             DiskSpaceWait.retry(families, ingestion::finish);
         } catch (RocksDBException e) {
             throw named(update.store()).failed("write restored records", e);
+        } finally {
+            named(update.store()).gaps().endWrite();
         }
         FreedMemory.PROCESS.returnIfNeeded();
         positions.put(update.store(), update.position());
@@ -425,11 +431,14 @@ final class RocksDbStorage implements CommittedStorage {
         store.compaction().end();
         try (WriteBatch batch = new WriteBatch()) {
             drop(batch, store, KeyRange.ALL);
+            store.gaps().startWrite();
             putPosition(batch, name, 0);
             batch.delete(families.positions(), loadingKey(name));
             DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw store.failed("empty the store", e);
+        } finally {
+            store.gaps().endWrite();
         }
         positions.put(name, 0L);
     }
@@ -452,6 +461,7 @@ final class RocksDbStorage implements CommittedStorage {
         RocksDB database = families.database();
         try (var before = new WriteBatch();
                 var after = new WriteBatch()) {
+            store.gaps().startBulkWrite();
             if (!files.isEmpty()) {
                 before.delete(families.positions(), bytesOf(name));
                 before.put(families.positions(), loadingKey(name), new byte[0]);
@@ -465,6 +475,8 @@ final class RocksDbStorage implements CommittedStorage {
             DiskSpaceWait.retry(families, () -> database.write(withoutLog, after));
         } catch (RocksDBException e) {
             throw store.failed("load a snapshot", e);
+        } finally {
+            store.gaps().endWrite();
         }
         positions.put(name, position);
         flush();
@@ -524,6 +536,7 @@ final class RocksDbStorage implements CommittedStorage {
                 if (value == null) {
                     batch.delete(store.family(), key.get());
                 } else {
+                    store.gaps().put(key);
                     batch.put(store.family(), key.get(), value);
                 }
             } catch (RocksDBException e) {

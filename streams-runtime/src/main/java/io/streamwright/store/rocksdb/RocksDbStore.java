@@ -10,6 +10,7 @@ import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,18 @@ import org.rocksdb.RocksDBException;
  * <p>Written by one thread at a time. Query threads read it too.
  */
 final class RocksDbStore implements CommittedStore {
+    /** The size of the values after which a batch of lookups ends. */
+    private static final long MAX_BATCH_BYTES = 2 << 20;
+
+    private static final byte[] UNREAD = new byte[0];
+
     private final String name;
     private final RocksDB database;
     private final ColumnFamilyHandle family;
     private final RocksDbMetrics metrics;
     private final DeferredCompaction compaction;
     private final WriteThrottle throttle;
+    private final KeyGaps gaps = new KeyGaps();
     private final LongAdder bytesRead = new LongAdder();
 
     private long bytesWritten;
@@ -45,6 +52,11 @@ final class RocksDbStore implements CommittedStore {
 
     DeferredCompaction compaction() {
         return compaction;
+    }
+
+    /** Returns the gaps, which must be told of each write. */
+    KeyGaps gaps() {
+        return gaps;
     }
 
     /** Returns how long a batch must wait, so that compaction keeps up. */
@@ -82,7 +94,11 @@ final class RocksDbStore implements CommittedStore {
 
     @Override
     public BytesIterator iterate(KeyRange range, boolean forward) {
-        return RocksDbIterator.open(this, database, new ReadOptions(), range, forward);
+        return GapSkippingIterator.open(this, new ReadOptions(), gaps.version(), range, forward);
+    }
+
+    RocksDbIterator newIterator(ReadOptions options, KeyRange range, boolean forward) {
+        return new RocksDbIterator(database, family, options, range, forward, cause -> failed("iterate", cause));
     }
 
     @Override
@@ -105,28 +121,39 @@ final class RocksDbStore implements CommittedStore {
     @Override
     public List<byte @Nullable []> getAll(List<Bytes> keys) {
         compaction.read(keys.size());
-        return ParallelReads.PROCESS.<Bytes, byte @Nullable []>read(keys, this::multiGet);
+        var spareBytes = new AtomicLong(MAX_BATCH_BYTES); // shared by the threads that read
+        List<byte @Nullable []> values =
+                ParallelReads.PROCESS.<Bytes, byte @Nullable []>read(keys, slice -> multiGet(slice, spareBytes));
+        int firstUnread = values.indexOf(UNREAD);
+        return firstUnread < 0 ? values : values.subList(0, firstUnread);
     }
 
-    private List<byte @Nullable []> multiGet(List<Bytes> keys) {
+    private List<byte @Nullable []> multiGet(List<Bytes> keys, AtomicLong spareBytes) {
+        long maxBytes = spareBytes.get();
+        if (maxBytes <= 0) {
+            return Collections.<byte @Nullable []>nCopies(keys.size(), UNREAD);
+        }
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
-        try {
+        try (var options = new ReadOptions()) {
             values.addAll(database.multiGetAsList(
-                    Collections.nCopies(keys.size(), family), Lists.transform(keys, Bytes::get)));
+                    options.setValueSizeSoftLimit(maxBytes),
+                    Collections.nCopies(keys.size(), family),
+                    Lists.transform(keys, Bytes::get)));
         } catch (RocksDBException e) {
             throw failed("read", e);
         }
         long bytes = 0;
-        for (int index = 0; index < keys.size(); index++) {
-            // The Java binding returns null for a failed read too. A single read tells that apart from an absent key.
-            byte[] value = values.get(index);
-            if (value == null) {
-                values.set(index, get(keys.get(index)));
-            } else {
-                bytes += value.length;
-            }
+        for (byte[] value : values) {
+            bytes += value == null ? 0 : value.length;
         }
         bytesRead.add(bytes);
+        boolean isFull = spareBytes.addAndGet(-bytes) <= 0;
+        for (int index = 0; index < keys.size(); index++) {
+            // The Java binding returns null for a failed read too. A single read tells that apart from an absent key.
+            if (values.get(index) == null) {
+                values.set(index, isFull ? UNREAD : get(keys.get(index)));
+            }
+        }
         return values;
     }
 
