@@ -5,7 +5,7 @@ package io.streamwright.log;
  *
  * @param purpose the reader's role, for which a log may have separate settings
  * @param maxPollRecords approximate maximum number of records per poll; batches are not split
- * @param maxPollBytes approximate maximum number of bytes per poll
+ * @param maxPollBytes approximate maximum number of bytes per poll, after decompression; a small heap lowers it
  */
 public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollBytes) {
 

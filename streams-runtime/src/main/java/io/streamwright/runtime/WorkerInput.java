@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
 final class WorkerInput implements TaskInput {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerInput.class);
 
+    /** How long a busy worker whose buffer is full does not poll after it had to drop records, since it would only drop more. */
+    private static final long OVERFLOW_PAUSE_MS = 250;
+
     /**
      * The heap budget for the buffered input records of all the worker's partitions. Once it is used up, a partition
      * may buffer more only while it holds less than this size divided by the number of partitions.
@@ -67,6 +70,9 @@ final class WorkerInput implements TaskInput {
     private long lastReadMs;
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean isFailurePending;
+
+    /** Whether the last poll into a full buffer had to drop records. */
+    private boolean hasOverflowed;
 
     WorkerInput(String worker, Engine engine, Ownership ownership, WorkerMeter meter) {
         this.worker = worker;
@@ -118,6 +124,12 @@ final class WorkerInput implements TaskInput {
                     .queue(input.getKey())
                     .bytes();
         }
+        if (hasOverflowed && spareBytes <= 0 && timeout.isZero() && nowMs() - lastReadMs < OVERFLOW_PAUSE_MS) {
+            return false;
+        }
+        if (spareBytes <= 0) {
+            hasOverflowed = false;
+        }
         boolean isOpen =
                 !isClosing && !isFailurePending && !services.supervisor().isPaused() && nowMs() >= notBeforeMs;
         pauseWithoutRoom(isOpen, spareBytes > 0 ? INPUT_BUFFER_BYTES : shareBytes);
@@ -127,7 +139,9 @@ final class WorkerInput implements TaskInput {
             for (FetchedRecords fetched : polled) {
                 ScheduledTask scheduled = byInput.get(fetched.partition());
                 if (scheduled != null) {
-                    spareBytes -= scheduled.task().inputs().add(fetched, shareBytes, spareBytes);
+                    // A poll is bounded, so one that began with room is kept whole.
+                    hasOverflowed |=
+                            !scheduled.task().inputs().add(fetched, spareBytes > 0 ? Long.MAX_VALUE : shareBytes);
                     scheduled.changed();
                 }
             }

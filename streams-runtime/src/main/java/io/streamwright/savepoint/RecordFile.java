@@ -146,9 +146,9 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
     static final class Writer {
         private final Path directory;
         private final int number;
-        private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-        private final ByteArrayDataOutput out = ByteStreams.newDataOutput(buffer);
         private final CRC32C checksum = new CRC32C();
+        private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        private ByteArrayDataOutput out = ByteStreams.newDataOutput(buffer);
         private long records;
         private long sizeBytes;
 
@@ -183,7 +183,8 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
             }
             checksum.update(bytes);
             sizeBytes += bytes.length;
-            buffer.reset();
+            buffer = new ByteArrayOutputStream(); // the old one has the size of the largest record
+            out = ByteStreams.newDataOutput(buffer);
         }
     }
 

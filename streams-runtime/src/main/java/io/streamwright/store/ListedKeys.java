@@ -9,8 +9,8 @@ import org.apache.kafka.common.utils.Bytes;
 /** A store of a table that lists its keys in batches, in an order that survives a restore. Used only on the task's thread. */
 public interface ListedKeys<K> {
 
-    /** Returns up to {@code maxKeys} keys from a position on, in ascending order of their positions. */
-    List<Listed<K>> keysFrom(Bytes position, int maxKeys);
+    /** Returns up to {@code maxKeys} keys from a position on, in ascending order of their positions. The row that reaches {@code maxBytes} is the last. */
+    List<Listed<K>> keysFrom(Bytes position, int maxKeys, long maxBytes);
 
     /** Returns the position that a key has or would have. */
     Bytes positionOf(K key);

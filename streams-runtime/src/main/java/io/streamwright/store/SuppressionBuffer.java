@@ -228,15 +228,17 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys, long maxBytes) {
         Binding<K, V> binding = binding();
         List<Listed<K>> keys = new ArrayList<>();
         var updates = new KeyRange(BufferFormat.stored(position.get()), BufferFormat.INDEX.start());
         try (StoreIterator entries = binding.bytes().iterate(updates, true)) {
-            for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
+            for (long bytes = 0; entries.isValid() && keys.size() < maxKeys && bytes < maxBytes; entries.advance()) {
                 byte[] key =
                         Objects.requireNonNull(BufferFormat.key(entries.key().get()));
-                BufferedUpdate update = BufferedUpdate.of(entries.value());
+                byte[] value = entries.value();
+                bytes += key.length + value.length;
+                BufferedUpdate update = BufferedUpdate.of(value);
                 keys.add(new Listed<>(
                         Bytes.wrap(key),
                         new Unread<>(

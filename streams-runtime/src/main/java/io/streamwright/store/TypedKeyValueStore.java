@@ -25,11 +25,9 @@ import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.Unread;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serializer;
@@ -206,22 +204,19 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V>
     }
 
     @Override
-    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys, long maxBytes) {
         Binding<K, V> binding = binding();
         boolean isSorted = isBuiltIn();
-        NavigableMap<Bytes, byte[]> first = new TreeMap<>();
+        var first = new FirstRows(maxKeys, maxBytes);
         try (StoreIterator entries =
                 binding.bytes().iterate(isSorted ? new KeyRange(position, null) : KeyRange.ALL, true)) {
-            for (; entries.isValid() && !(isSorted && first.size() == maxKeys); entries.advance()) {
+            for (; entries.isValid() && !(isSorted && first.isFull()); entries.advance()) {
                 if (entries.key().compareTo(position) >= 0) {
-                    first.put(entries.key(), entries.value());
-                }
-                if (first.size() > maxKeys) {
-                    first.pollLastEntry();
+                    first.offer(entries.key(), entries.value());
                 }
             }
         }
-        return first.entrySet().stream()
+        return first.rows().entrySet().stream()
                 .map(entry ->
                         listed(new Row<>(binding.serdes(), entry.getKey(), entry.getValue(), LogRecord.NO_HEADERS)))
                 .toList();

@@ -204,21 +204,23 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     abstract Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value);
 
     @Override
-    public List<Listed<Windowed<K>>> keysFrom(Bytes position, int maxKeys) {
+    public List<Listed<Windowed<K>>> keysFrom(Bytes position, int maxKeys, long maxBytes) {
         Binding<K, V> binding = binding();
         List<Listed<Windowed<K>>> keys = new ArrayList<>();
+        long bytes = 0;
         Times times = times(binding, 0, Long.MAX_VALUE);
         for (KeyRange range : ranges(binding, times, part -> layout().ranges(null, null, part.fromMs, part.toMs))) {
             KeyRange rest = range.from(position);
-            if (rest.isEmpty() || keys.size() == maxKeys) {
+            if (rest.isEmpty() || keys.size() == maxKeys || bytes >= maxBytes) {
                 continue;
             }
             // A supplied store is searched by times, and not from any entry on.
             try (StoreIterator entries = binding.bytes().iterate(isBuiltIn() ? rest : range, true)) {
-                for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
+                for (; entries.isValid() && keys.size() < maxKeys && bytes < maxBytes; entries.advance()) {
                     Bytes key = entries.key();
                     byte[] value = entries.value();
                     if (key.compareTo(position) >= 0 && times.contain(layout().timeOf(key))) {
+                        bytes += key.get().length + value.length;
                         keys.add(new Listed<>(
                                 key, new Unread<>(() -> asResult(key, value), () -> windowed(binding, key, value))));
                     }

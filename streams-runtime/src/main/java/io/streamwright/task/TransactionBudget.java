@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.graph.TaskContext;
@@ -30,7 +31,7 @@ final class TransactionBudget {
     /** So few results or updates are cheap: memory never splits such an emission, and such a flush shows the cost of an update. */
     private static final int FEW = 64;
 
-    private static final long MAX_KEPT_INPUT_BYTES = 16 << 20;
+    private static final long MAX_KEPT_INPUT_BYTES = HeapShare.KEPT_INPUT_OF_A_TASK.bytes();
 
     final TransactionSize size;
 

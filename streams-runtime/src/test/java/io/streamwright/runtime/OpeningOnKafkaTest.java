@@ -163,12 +163,18 @@ final class OpeningOnKafkaTest extends RestoreFixture {
     }
 
     private static final class Watching extends DefaultKafkaClientSupplier {
-        /** With short fetches, this tells the consumer of a restore from those of standby tasks and checks. */
-        private static final int CHANGELOG_POLL_RECORDS = 5_000;
-
         private final List<String> lookupsOnWorkers = new CopyOnWriteArrayList<>();
         private final AtomicInteger restoreConsumers = new AtomicInteger();
         private volatile boolean resolvesNames = true;
+        private volatile boolean hasWorker;
+
+        @Override
+        public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
+            if (callers().contains(WorkerInput.class.getName())) {
+                hasWorker = true;
+            }
+            return super.getConsumer(config);
+        }
 
         @Override
         public Admin getAdmin(Map<String, Object> config) {
@@ -194,8 +200,8 @@ final class OpeningOnKafkaTest extends RestoreFixture {
             if (callers().contains(Worker.class.getName())) {
                 lookupsOnWorkers.add("the names that a new consumer resolves");
             }
-            if (config.get("max.poll.records").equals(CHANGELOG_POLL_RECORDS)
-                    && config.containsKey("fetch.max.wait.ms")) {
+            // Standby tasks have long fetches, and the check of serdes has ended before the first worker starts.
+            if (hasWorker && config.containsKey("fetch.max.wait.ms")) {
                 restoreConsumers.incrementAndGet();
             }
             return super.getRestoreConsumer(config);

@@ -1,7 +1,6 @@
 package io.streamwright.change.edit;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Iterators;
 import io.streamwright.KeyValue;
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class FormerRows implements WorkSource.Exclusive, TransactionalState {
-    private static final int BATCH_ENTRIES = 64;
 
     private final String store;
     private final String node;
@@ -89,7 +87,7 @@ final class FormerRows implements WorkSource.Exclusive, TransactionalState {
     private boolean hasNext() {
         if (batch.isEmpty()) {
             try (KeyValueIterator<Bytes, byte[]> rest = edits.of(store).range(nextKey, null)) {
-                Iterators.addAll(batch, Iterators.limit(rest, BATCH_ENTRIES));
+                batch.addAll(EditStores.nextBatch(rest));
             }
             if (!batch.isEmpty()) {
                 byte[] last = Iterables.getLast(batch).key.get();

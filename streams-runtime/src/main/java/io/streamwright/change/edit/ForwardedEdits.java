@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ForwardedEdits implements WorkSource.Exclusive, TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedEdits.class);
-    private static final int BATCH_EDITS = 64;
 
     private final TaskContext task;
     private final TableWrites tables;
@@ -82,14 +81,8 @@ final class ForwardedEdits implements WorkSource.Exclusive, TransactionalState {
     private boolean hasNextIn(String store) {
         if (batch.isEmpty()) {
             try (KeyValueIterator<Bytes, byte[]> rest = edits.of(store).range(lastKey, null)) {
-                Iterators.addAll(
-                        batch,
-                        Iterators.limit(
-                                Iterators.filter(
-                                        rest,
-                                        entry -> !isFormerRow(entry)
-                                                || !task.stores().isRestoredFromInput(store)),
-                                BATCH_EDITS));
+                batch.addAll(EditStores.nextBatch(Iterators.filter(
+                        rest, entry -> !isFormerRow(entry) || !task.stores().isRestoredFromInput(store))));
             }
         }
         return !batch.isEmpty();

@@ -1,5 +1,6 @@
 package io.streamwright.change.fill;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.store.ListedKeys;
 import io.streamwright.store.ListedKeys.Listed;
 import io.streamwright.task.input.SavedTimes;
@@ -28,6 +29,7 @@ final class KeyScan {
 
     private final ListedKeys<Object> store;
     private final int batchKeys;
+    private final long batchBytes;
     private final Queue<Listed<Object>> batch = new ArrayDeque<>();
 
     /** Null before the first key. */
@@ -39,6 +41,7 @@ final class KeyScan {
     KeyScan(ListedKeys<Object> store) {
         this.store = store;
         this.batchKeys = store.isBuiltIn() ? BATCH_KEYS : SUPPLIED_BATCH_KEYS;
+        this.batchBytes = (store.isBuiltIn() ? HeapShare.ROW_BATCH : HeapShare.SUPPLIED_ROW_BATCH).bytes();
     }
 
     /** Takes the next key; null at the end. */
@@ -57,7 +60,7 @@ final class KeyScan {
     private @Nullable Listed<Object> peek() {
         if (batch.isEmpty()) {
             byte[] from = last == null ? new byte[0] : Arrays.copyOf(last.get(), last.get().length + 1);
-            batch.addAll(store.keysFrom(Bytes.wrap(from), batchKeys));
+            batch.addAll(store.keysFrom(Bytes.wrap(from), batchKeys, batchBytes));
         }
         return batch.peek();
     }
@@ -110,7 +113,7 @@ final class KeyScan {
         Bytes start = Bytes.wrap(Arrays.copyOf(bytes.array(), length));
         last = start;
         if (length == SAVED_BYTES && !repeats) {
-            batch.addAll(store.keysFrom(start, batchKeys));
+            batch.addAll(store.keysFrom(start, batchKeys, batchBytes));
             long passed = saved.get(ALIKE);
             for (var key = peek(); alike < passed && key != null && startAlike(start, key.position()); key = peek()) {
                 next();

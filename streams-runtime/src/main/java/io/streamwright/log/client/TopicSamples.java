@@ -3,6 +3,7 @@ package io.streamwright.log.client;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Reads a few of the oldest and the newest records of a topic, on {@link LogClient#blockingCalls}. Thread-safe. */
 public final class TopicSamples {
     private static final int RECORDS_AT_EACH_END = 20;
+    private static final long BYTES_AT_EACH_END = HeapShare.POLL.bytes();
     private static final int MAX_EMPTY_POLLS = 10;
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
@@ -71,11 +73,17 @@ public final class TopicSamples {
         offsets.forEach(reader::seek);
         reader.resume(offsets.keySet());
         int emptyPolls = 0;
-        while (!unread.isEmpty() && emptyPolls < MAX_EMPTY_POLLS) {
+        long spareBytes = BYTES_AT_EACH_END;
+        while (!unread.isEmpty() && spareBytes > 0 && emptyPolls < MAX_EMPTY_POLLS) {
             List<FetchedRecords> polled = reader.poll(POLL_TIMEOUT);
             emptyPolls += polled.isEmpty() ? 1 : 0;
             for (FetchedRecords fetched : polled) {
-                sample.putAll(fetched.partition(), Iterables.limit(fetched.records(), RECORDS_AT_EACH_END));
+                for (LogRecord record : Iterables.limit(fetched.records(), RECORDS_AT_EACH_END)) {
+                    if (spareBytes > 0) {
+                        sample.put(fetched.partition(), record);
+                        spareBytes -= Payload.bytesOf(record.key(), record.value(), record.headers());
+                    }
+                }
                 unread.remove(fetched.partition());
                 reader.pause(Set.of(fetched.partition()));
             }

@@ -83,8 +83,8 @@ final class KafkaLogClient implements LogClient {
 
     private KafkaLogClient(KafkaLogSettings settings, Clock clock) {
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
-        this.clients = new KafkaClients(
-                settings, QuietRestoreConsumers.unlessReplacedIn(settings.config()), blockingCalls, clock);
+        this.clients =
+                new KafkaClients(settings, BuiltInClients.unlessReplacedIn(settings.config()), blockingCalls, clock);
         this.settings = settings;
         this.clock = clock;
         this.admin = clients.admin();
@@ -173,6 +173,7 @@ final class KafkaLogClient implements LogClient {
         KafkaReader reader = new KafkaReader(
                 consumers,
                 config,
+                settings.pollLimits(options),
                 options.purpose(),
                 new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
                 () -> readers.remove(opened[0]));

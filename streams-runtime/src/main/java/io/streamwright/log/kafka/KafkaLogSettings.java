@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.bytes.HeapShare;
 import static io.streamwright.StreamsConfig.GLOBAL_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.MAIN_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -83,12 +85,6 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     /** The {@code fetch.max.wait.ms} of a consumer whose fetch in flight may lack partitions; see {@link ReaderConsumers}. */
     private static final int BUSY_FETCH_WAIT_MS = 20;
 
-    /**
-     * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
-     * collector copies while they wait, and G1 answers that with a larger heap.
-     */
-    private static final int INPUT_POLL_RECORDS = 2_000;
-
     /** Lets the operating system size a socket buffer; the clients' fixed sizes are smaller than a batch. */
     private static final int AUTOMATIC_SOCKET_BUFFER = -1;
 
@@ -127,25 +123,20 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     }
 
     private Map<String, Object> reader(ReaderOptions options, boolean isBounded, int number, int requestTimeoutMs) {
-        String special = switch (options.purpose()) {
-            case INPUT -> MAIN_CONSUMER_PREFIX;
-            case RESTORE -> RESTORE_CONSUMER_PREFIX;
-            case GLOBAL -> GLOBAL_CONSUMER_PREFIX;
-        };
+
         // Code that reads the metrics of Kafka Streams tells the consumers apart by these endings.
         String ending = switch (options.purpose()) {
             case INPUT -> "";
             case RESTORE -> "-restore-consumer";
             case GLOBAL -> "-global-consumer";
         };
-        Map<String, Object> settings = clients().loneConsumer(clientName() + "-consumer-" + number + ending, special);
-        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, options.maxPollBytes());
+        Map<String, Object> settings =
+                clients().loneConsumer(clientName() + "-consumer-" + number + ending, prefixOf(options));
+        PollLimits limits = pollLimits(options);
+        settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, limits.stepRecords());
+        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, limits.bytes());
+        settings.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int) HeapShare.FETCH_OF_A_PARTITION.bytes());
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
-        if (options.purpose() == ReaderOptions.Purpose.INPUT) {
-            settings.putIfAbsent(
-                    ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(options.maxPollRecords(), INPUT_POLL_RECORDS));
-        }
-        settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
         if (isBounded) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
         }
@@ -154,6 +145,27 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         settings.putIfAbsent(
                 ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(requestTimeoutMs + fetchWaitMs));
         return settings;
+    }
+
+    private static String prefixOf(ReaderOptions options) {
+        return switch (options.purpose()) {
+            case INPUT -> MAIN_CONSUMER_PREFIX;
+            case RESTORE -> RESTORE_CONSUMER_PREFIX;
+            case GLOBAL -> GLOBAL_CONSUMER_PREFIX;
+        };
+    }
+
+    PollLimits pollLimits(ReaderOptions options) {
+        Map<String, Object> configured = clients().loneConsumer(clientName(), prefixOf(options));
+        String records = ConsumerConfig.MAX_POLL_RECORDS_CONFIG;
+        return PollLimits.of(
+                options,
+                Runtime.getRuntime().maxMemory(),
+                configured.get(records) == null
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(Ints.saturatedCast(number(configured, records, 0))),
+                !BuiltInClients.areReplacedIn(config)
+                        && !configured.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG));
     }
 
     /** Returns the settings of a reader whose responses take too long for the usual request timeout. */

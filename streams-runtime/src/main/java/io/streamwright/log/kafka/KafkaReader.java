@@ -4,12 +4,10 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
-import io.streamwright.log.LogRecord;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
@@ -24,9 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -52,7 +47,7 @@ final class KafkaReader implements LogReader {
     private final AclFailures acls;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
-    private final long maxPollRecords;
+    private final PollLimits limits;
     private final Runnable onClose;
     /**
      * Receives a permit on each {@code wakeup()}. A poll waits on it while no partition is assigned, when the consumer
@@ -94,6 +89,7 @@ final class KafkaReader implements LogReader {
     KafkaReader(
             ReaderConsumers consumers,
             Map<String, Object> config,
+            PollLimits limits,
             ReaderOptions.Purpose purpose,
             DeletedTopics deletedTopics,
             Runnable onClose) {
@@ -103,8 +99,7 @@ final class KafkaReader implements LogReader {
         this.acls = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
-        this.maxPollRecords = Long.parseLong(String.valueOf(config.get(ConsumerConfig.MAX_POLL_RECORDS_CONFIG))
-                .strip());
+        this.limits = limits;
         this.onClose = onClose;
     }
 
@@ -300,29 +295,19 @@ final class KafkaReader implements LogReader {
     }
 
     private List<FetchedRecords> fetch(Duration timeout) {
-        Consumer<byte[], byte[]> consumer = consumers.active();
-        ConsumerRecords<byte[], byte[]> polled = consumer.poll(timeout);
-        if (polled.count() >= maxPollRecords) {
-            consumers.requireBusy(); // the next fetch omits the partitions that still have buffered records
-        } else if (polled.isEmpty() && consumers.isBusyActive() && hasBacklog()) {
+        var poll = new SteppedPoll(consumers.active(), limits, intercepted, positions);
+        List<FetchedRecords> fetched = poll.run(timeout);
+        if (poll.mayHaveOmittedPartitions()) {
+            consumers.requireBusy();
+        } else if (!poll.hasRecords() && consumers.isBusyActive() && hasBacklog()) {
             // Distance or a quota delays the response. A change of consumer would discard it, and fetch it again.
             consumers.requireBusy();
         } else {
-            consumers.drained(!polled.isEmpty());
+            consumers.drained(poll.hasRecords());
         }
-        // An interceptor may drop the next offsets, without which no reader would get past a final marker.
-        Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()
-                ? VersionedCalls.advancedPositions(consumer, positions)
-                : VersionedCalls.nextOffsets(consumer, polled, positions);
-        List<FetchedRecords> fetched = new ArrayList<>();
-        for (TopicPartition partition : Sets.union(nextOffsets.keySet(), polled.partitions())) {
-            List<LogRecord> records = records(polled.records(partition));
-            OffsetAndMetadata next = nextOffsets.get(partition);
-            long nextOffset = next == null ? records.get(records.size() - 1).offset() + 1 : next.offset();
-            fetched.add(new FetchedRecords(partition, records, nextOffset));
-            positions.put(partition, nextOffset);
-            read.add(partition);
-            noteStableEnd(partition, nextOffset);
+        for (FetchedRecords each : fetched) {
+            read.add(each.partition());
+            noteStableEnd(each.partition(), each.nextOffset());
         }
         if (consumers.closeIfCutOff(!fetched.isEmpty())) {
             added.addAll(positions.keySet());
@@ -370,22 +355,6 @@ final class KafkaReader implements LogReader {
         }
         wakeups.drainPermits();
         return true;
-    }
-
-    private static List<LogRecord> records(List<ConsumerRecord<byte[], byte[]>> polled) {
-        List<LogRecord> records = new ArrayList<>(polled.size());
-        // No iterator: tracing agents take each of its steps for the processing of a record.
-        for (int index = 0; index < polled.size(); index++) {
-            ConsumerRecord<byte[], byte[]> record = polled.get(index);
-            var headers = record.headers().toArray();
-            records.add(new LogRecord(
-                    record.offset(),
-                    record.timestamp(),
-                    record.key(),
-                    record.value(),
-                    headers.length == 0 ? LogRecord.NO_HEADERS : headers));
-        }
-        return records;
     }
 
     private void noteStableEnd(TopicPartition partition, long position) {

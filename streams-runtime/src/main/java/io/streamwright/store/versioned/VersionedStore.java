@@ -1,6 +1,8 @@
 package io.streamwright.store.versioned;
 
 import io.streamwright.KeyValue;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.Payload;
 import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.Stores;
@@ -120,11 +122,12 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys, long maxBytes) {
         Binding<K, V> binding = binding();
         List<Listed<K>> keys = new ArrayList<>();
         KeyRange rest = VersionedLayout.ALL_VERSIONS.from(position);
-        while (keys.size() < maxKeys) {
+        long bytes = 0;
+        while (keys.size() < maxKeys && bytes < maxBytes) {
             KeyValue<Bytes, byte[]> oldest = binding.bytes().nearest(rest, true);
             if (oldest == null) {
                 break;
@@ -133,6 +136,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
             Bytes last = VersionedLayout.version(key, Long.MAX_VALUE);
             Version newest = newest(binding, key);
             if (newest != null) {
+                bytes += Payload.bytesOf(key, newest.value(), LogRecord.NO_HEADERS);
                 keys.add(new Listed<>(
                         last,
                         new Unread<>(

@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import io.streamwright.log.client.Payload;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,6 @@ public final class RecordBytes {
 
     /** Returns the size of a record's key, value and headers alone. */
     public static long payload(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
-        long bytes = length(key) + length(value);
-        for (Header header : headers) {
-            bytes += header.key().length() + length(header.value());
-        }
-        return bytes;
-    }
-
-    private static long length(byte @Nullable [] data) {
-        return data == null ? 0 : data.length;
+        return Payload.bytesOf(key, value, headers);
     }
 }

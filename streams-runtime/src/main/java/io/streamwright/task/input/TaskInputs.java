@@ -1,8 +1,6 @@
 package io.streamwright.task.input;
 
-import java.util.Objects;
 import com.google.common.collect.Maps;
-import java.util.function.Supplier;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.client.PartitionLookups;
@@ -10,10 +8,12 @@ import io.streamwright.processor.TaskId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ public final class TaskInputs {
 
     private final TaskId task;
     private final InputQueues queues;
-private final Map<InputQueue, GapFinder> finders;
+    private final Map<InputQueue, GapFinder> finders;
     private final StartOffsets startOffsets;
     private final TaskInput input;
     private final int maxBufferedRecords;
@@ -49,10 +49,15 @@ private final Map<InputQueue, GapFinder> finders;
     private long handedRecords;
 
     public TaskInputs(
-            TaskId task, InputQueues queues, Supplier<GapFinder> newFinder, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
+            TaskId task,
+            InputQueues queues,
+            Supplier<GapFinder> newFinder,
+            StartOffsets startOffsets,
+            TaskInput input,
+            int maxBufferedRecords) {
         this.task = task;
         this.queues = queues;
-this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
+        this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
         this.startOffsets = startOffsets;
         this.input = input;
         this.maxBufferedRecords = maxBufferedRecords;
@@ -79,19 +84,16 @@ this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
     }
 
     /**
-     * Queues fetched records up to the more generous of two byte limits, and at least one. The rest is dropped and
-     * fetched again later.
+     * Queues fetched records until their queue has {@code maxBytes}, and at least one. The rest is dropped and fetched again later.
      *
-     * @param shareBytes the total size that the partition's queue may always reach
-     * @param spareBytes the size that may be added even if the queue then exceeds {@code shareBytes}
-     * @return the estimated heap size of the queued records that were added
+     * @return whether all were queued
      */
-    public long add(FetchedRecords fetched, long shareBytes, long spareBytes) {
+    public boolean add(FetchedRecords fetched, long maxBytes) {
         TopicPartition partition = fetched.partition();
         InputQueue queue = queues.queue(partition);
-        long bytesBefore = queue.bytes();
-long fromOffset = queue.fetchedOffset();
-        long nextOffset = queue.add(fetched, Math.max(shareBytes - bytesBefore, spareBytes));
+
+        long fromOffset = queue.fetchedOffset();
+        long nextOffset = queue.add(fetched, maxBytes - queue.bytes());
         if (nextOffset != fetched.nextOffset()) {
             input.seek(partition, nextOffset);
         }
@@ -100,8 +102,13 @@ long fromOffset = queue.fetchedOffset();
         } else {
             lagging.remove(partition);
         }
-        Objects.requireNonNull(finders.get(queue)).fetched(fetched, fromOffset, queue.partitionTime(), nextOffset == fetched.nextOffset() && !lagging.contains(partition));
-return queue.bytes() - bytesBefore;
+        Objects.requireNonNull(finders.get(queue))
+                .fetched(
+                        fetched,
+                        fromOffset,
+                        queue.partitionTime(),
+                        nextOffset == fetched.nextOffset() && !lagging.contains(partition));
+        return nextOffset == fetched.nextOffset();
     }
 
     /** Returns whether a partition had more records on the log at its last fetch, and may read them. */

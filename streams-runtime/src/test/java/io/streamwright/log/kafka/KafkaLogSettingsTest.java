@@ -116,7 +116,8 @@ final class KafkaLogSettingsTest {
         assertThat(reader(settings, Purpose.GLOBAL))
                 .containsEntry("fetch.max.wait.ms", "2")
                 .containsEntry("max.poll.records", "4");
-        assertThat(reader(settings, Purpose.INPUT)).containsEntry("max.poll.records", 2_000);
+        assertThat(reader(settings, Purpose.INPUT)).containsEntry("max.poll.records", 500);
+        assertThat(settings.pollLimits(ReaderOptions.DEFAULT).records()).isEqualTo(2_000);
     }
 
     @Test

@@ -303,7 +303,8 @@ final class ReaderConsumersTest {
         consumers.openNow();
         var reader = new KafkaReader(
                 consumers,
-                Map.of("max.poll.records", MAX_POLL_RECORDS),
+                Map.of(),
+                new PollLimits(MAX_POLL_RECORDS, Integer.MAX_VALUE, MAX_POLL_RECORDS, Long.MAX_VALUE),
                 ReaderOptions.Purpose.INPUT,
                 new DeletedTopics(unused, new ManualClock(), false), // a clock that stands still
                 () -> {});

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.read;
 
+import io.streamwright.bytes.HeapShare;
 import com.google.common.collect.Maps;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
@@ -26,7 +27,9 @@ import org.apache.kafka.common.errors.InterruptException;
  * <p>Confined to the thread that uses it first; {@link #wakeup} and {@link #close} may be called from any thread.
  */
 public final class CommittedReader implements LogReader {
-    private final PublishedTopics topics;
+    private static final long MAX_POLL_BYTES = HeapShare.POLL.bytes();
+
+private final PublishedTopics topics;
     private final LogStorage storage;
     private final ReaderOptions options;
     private final Clock clock;
@@ -137,7 +140,8 @@ public final class CommittedReader implements LogReader {
 
     private List<FetchedRecords> fetch() {
         List<FetchedRecords> fetched = new ArrayList<>();
-        FetchBudget budget = new FetchBudget(options.maxPollRecords(), options.maxPollBytes());
+        FetchBudget budget = new FetchBudget(
+                options.maxPollRecords(), Math.min(options.maxPollBytes(), MAX_POLL_BYTES));
         int size = turn.size();
         int visited = 0;
         while (visited < size && !budget.isSpent()) {

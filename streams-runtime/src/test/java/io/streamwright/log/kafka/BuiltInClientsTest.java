@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class QuietRestoreConsumersTest {
+final class BuiltInClientsTest {
     private static final Map<String, Object> CONFIG = Map.of(
             "bootstrap.servers", "127.0.0.1:1",
             "max.poll.records", "7",
@@ -19,9 +19,9 @@ final class QuietRestoreConsumersTest {
     @Test
     void restoreConsumer_logsItsGivenSettingsInOneLine_withoutSecrets() {
         List<String> lines = Warnings.infoOf(
-                QuietRestoreConsumers.class,
+                BuiltInClients.class,
                 captured -> VersionedCalls.close(
-                        QuietRestoreConsumers.unlessReplacedIn(Map.of()).getRestoreConsumer(CONFIG), Duration.ZERO));
+                        BuiltInClients.unlessReplacedIn(Map.of()).getRestoreConsumer(CONFIG), Duration.ZERO));
 
         assertThat(lines)
                 .singleElement()
@@ -34,7 +34,7 @@ final class QuietRestoreConsumersTest {
     void supplierOfTheApplication_isKept() {
         var own = new DefaultKafkaClientSupplier() {};
 
-        assertThat(QuietRestoreConsumers.unlessReplacedIn(Map.of("default.client.supplier", own)))
+        assertThat(BuiltInClients.unlessReplacedIn(Map.of("default.client.supplier", own)))
                 .isSameAs(own);
     }
 }
