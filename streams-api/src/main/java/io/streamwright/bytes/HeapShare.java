@@ -7,21 +7,26 @@ public enum HeapShare {
     /** The changes of one task that wait for the disk. They are copied while they are written. */
     UNWRITTEN_STATE(16, 16),
     /** A fetch from one broker, and the unpacked records after which a poll ends. */
-POLL(64, 8),
-/** One partition's part of a fetch, which a consumer keeps while the partition is paused. */
-FETCH_OF_A_PARTITION(256, 1),
-/** The records that a consumer unpacks at once. Further ones are fetched again. */
-STEP_OF_A_POLL(16),
-INPUT_OF_A_THREAD(16, 32),
-/** The processed records that a task keeps for a while after a skip. */
-KEPT_INPUT_OF_A_TASK(64, 16),
-/** The rows that a task reads ahead for a fill or an edit. */
-ROW_BATCH(512, 4),
-/** The same from a supplied store, where each batch takes a scan of all rows. */
-SUPPLIED_ROW_BATCH(64),
+    POLL(64, 8),
+    /** One partition's part of a fetch, which a consumer keeps while the partition is paused. */
+    FETCH_OF_A_PARTITION(256, 1),
+    /** The records that a consumer unpacks at once. Further ones are fetched again. */
+    STEP_OF_A_POLL(16),
+    INPUT_OF_A_THREAD(16, 32),
+    /** The processed records that a task keeps for a while after a skip. */
+    KEPT_INPUT_OF_A_TASK(64, 16),
+    /** The rows that a task reads ahead for a fill or an edit. */
+    ROW_BATCH(512, 4),
+    /** The same from a supplied store, where each batch takes a scan of all rows. */
+    SUPPLIED_ROW_BATCH(64),
     UNCOMMITTED_OUTPUT(16, 64),
     PRODUCER_BUFFERS(8, 256),
     SINK_BATCHES(16, 32),
+    /** One table of the ids of replays. A larger one moves to temporary files. */
+    REPLAY_IDS(64, 16),
+    REPLAYS_OF_A_TASK(128, 4),
+    /** The rows of dead letters for which their topics are searched together. */
+    REPLAYED_ROWS(8, 128),
     SUBSCRIPTIONS_OF_A_JOIN(256, 16),
     EMBEDDED_LOG_TAIL(8, 64),
     EMBEDDED_LOG_CLEANER(16, 256);

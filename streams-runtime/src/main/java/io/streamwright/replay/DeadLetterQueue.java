@@ -6,7 +6,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
-import com.google.common.hash.HashCode;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.Inventory;
@@ -14,6 +13,7 @@ import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.replay.DigestTable;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
@@ -262,7 +262,7 @@ public final class DeadLetterQueue {
         Multiset<TopicPartition> sources = HashMultiset.create();
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
         Multiset<String> unread = TreeMultiset.create();
-        Set<HashCode> withEffects = new HashSet<>();
+        var withEffects = new DigestTable();
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
             if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
@@ -287,7 +287,7 @@ public final class DeadLetterQueue {
             }
             scan.history().askAbout(deadLetter.headers(), scan.topic(), check);
             if (deadLetter.mayHaveEffects()) {
-                withEffects.add(deadLetter.inputId());
+                withEffects.put(deadLetter.inputId(), 0);
             }
         });
         if (!foreign.isEmpty()) {
@@ -320,7 +320,7 @@ public final class DeadLetterQueue {
                 (source, count) -> warnings.accept(
                         count + " left out, because the application no longer reads topic " + source
                                 + ". If their results are needed, deploy its operator under the former name, and replay again"));
-        if (!withEffects.isEmpty()) {
+        if (withEffects.size() > 0) {
             warnings.accept(withEffects.size()
                     + " of the records may have left effects, such as store writes or output, which a replay repeats."
                     + " errors.skip.scope=record prevents that, except for a late record, and for an asynchronous call"

@@ -5,12 +5,15 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 
 import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.ReplayPlacement;
+import io.streamwright.change.replay.DigestTable;
 import io.streamwright.change.replay.LaterRecords;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
@@ -28,6 +31,7 @@ import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.task.sink.ReplayedRows;
 import io.streamwright.task.sink.TaskSink;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,7 +63,10 @@ final class DeadLetterScan {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterScan.class);
 
     /** The size of the rows for which their topics are searched together. */
-    private static final int MAX_ROW_BYTES = 32 << 20;
+    private static final long MAX_ROW_BYTES = HeapShare.REPLAYED_ROWS.bytes();
+
+    private static final int ROW_OVERHEAD_BYTES = 800;
+    private static final List<Status> STATUSES = List.of(Status.values());
 
     private final StoppedApplication application;
     private final Map<TopicPartition, Long> ends;
@@ -76,10 +84,15 @@ final class DeadLetterScan {
     private final Map<TopicPartition, Long> searchedBelow = new HashMap<>();
 
     /** The records that do not simply wait. */
-    private final Map<Identity, Status> decided = new HashMap<>();
+    private final DigestTable decided = new DigestTable();
 
     /** Two dead letters that share an identity are about the same record. */
-    private interface Identity {}
+    private interface Identity {
+        /** Hashes the text of the record, which has its type and all components. */
+        default HashCode digest() {
+            return Hashing.sha256().hashString(toString(), StandardCharsets.UTF_8);
+        }
+    }
 
     private record InInput(HashCode inputId) implements Identity {}
 
@@ -135,43 +148,44 @@ final class DeadLetterScan {
                 otherApplications.add(deadLetter.application());
             }
         });
-        formerCopies(otherApplications).forEach(identity -> decided.put(identity, Status.REPLAYED));
+        decideFormerCopies(otherApplications);
         decideAll(new ReplayTopic(application.id()).states(application.log(), replaysEndOffset));
     }
 
-    /** Returns the records that earlier releases have appended to their topics. */
-    private Set<Identity> formerCopies(Set<String> otherApplications) {
-        Set<Identity> replayed = new HashSet<>();
-        for (ReplayLedger.Copy copy : ledger.copies()) {
+    /** Notes the records that earlier releases have appended to their topics. */
+    private void decideFormerCopies(Set<String> otherApplications) {
+        ledger.forEach(copy -> {
             if (copy.origin().map(origin -> !history.isInternal(origin)).orElse(true)) {
-                replayed.addAll(inInput(copy.inputId(), copy.origin()));
+                decide(inInput(copy.inputId(), copy.origin()), ReplayState.APPLIED);
             }
             if (copy.origin()
                             .map(origin -> history.isInternal(origin) && !wasResetByAnotherTool(origin))
                             .orElse(true)
                     && !history.isUndone(copy.offset() + 1)) {
-                replayed.add(new InInternalTopic(
-                        copy.inputId(),
-                        history.rewindBefore(copy.origin().map(Origin::history).orElse(0L))));
+                decide(
+                        List.of(new InInternalTopic(
+                                copy.inputId(),
+                                history.rewindBefore(
+                                        copy.origin().map(Origin::history).orElse(0L)))),
+                        ReplayState.APPLIED);
             }
-        }
+        });
         // A copy that another application has added to a shared input reaches this one too.
         for (String other : otherApplications) {
             ReplayLedger.ofOther(application.log(), other).ifPresent(its -> {
-                its.copies().forEach(copy -> replayed.addAll(inInput(copy.inputId(), copy.origin())));
+                its.forEach(copy -> decide(inInput(copy.inputId(), copy.origin()), ReplayState.APPLIED));
             });
         }
-        return replayed;
     }
 
-    private void decideAll(Map<HashCode, ReplayState> states) {
+    private void decideAll(Function<HashCode, Optional<ReplayState>> states) {
         Map<Replay, List<Identity>> rows = new HashMap<>();
         var bytes = new AtomicLong();
         read(deadLetter -> {
             if (statusOf(deadLetter) != Status.WAITING) {
                 return;
             }
-            ReplayState state = states.get(deadLetter.replayId());
+            ReplayState state = states.apply(deadLetter.replayId()).orElse(null);
             String row = deadLetter.headers().text(DeadLetterHeaders.ROW);
             if (state == null || state == ReplayState.WITHDRAWN || state == ReplayState.UNORDERED) {
                 changes.objectionTo(deadLetter, () -> deadLetter.input().or(() -> fetch(deadLetter)))
@@ -184,7 +198,7 @@ final class DeadLetterScan {
             } else if (row.equals(DeadLetterHeaders.ORDERED)) {
                 deadLetter.input().map(input -> replayOf(deadLetter, input)).ifPresent(replay -> {
                     rows.put(replay, identitiesOf(deadLetter));
-                    bytes.addAndGet(replay.sizeBytes());
+                    bytes.addAndGet(replay.sizeBytes() + ROW_OVERHEAD_BYTES);
                 });
             }
             if (bytes.get() >= MAX_ROW_BYTES) {
@@ -215,7 +229,10 @@ final class DeadLetterScan {
             case UNORDERED -> acceptsUnordered ? Status.WAITING : Status.UNORDERED;
         };
         if (status != Status.WAITING) {
-            identities.forEach(identity -> decided.putIfAbsent(identity, status));
+            identities.stream()
+                    .map(Identity::digest)
+                    .filter(digest -> decided.get(digest).isEmpty())
+                    .forEach(digest -> decided.put(digest, STATUSES.indexOf(status)));
         }
     }
 
@@ -279,10 +296,16 @@ final class DeadLetterScan {
 
     /** Returns a filter that accepts one waiting dead letter for each record, which can have failed in several branches. */
     Predicate<DeadLetter> firstOfEachRecord() {
-        Set<Identity> seen = new HashSet<>();
+        var seen = new DigestTable();
         return deadLetter -> {
-            List<Identity> identities = identitiesOf(deadLetter);
-            return identities.stream().noneMatch(seen::contains) && seen.addAll(identities);
+            List<HashCode> digests =
+                    identitiesOf(deadLetter).stream().map(Identity::digest).toList();
+            boolean isFirst =
+                    digests.stream().allMatch(digest -> seen.get(digest).isEmpty());
+            if (isFirst) {
+                digests.forEach(digest -> seen.put(digest, 0));
+            }
+            return isFirst;
         };
     }
 
@@ -313,7 +336,8 @@ final class DeadLetterScan {
             return Status.VOID;
         }
         return identitiesOf(deadLetter).stream()
-                .flatMap(identity -> Stream.ofNullable(decided.get(identity)))
+                .flatMapToLong(identity -> decided.get(identity.digest()).stream())
+                .mapToObj(index -> STATUSES.get((int) index))
                 .findFirst()
                 .orElse(Status.WAITING);
     }

@@ -18,6 +18,7 @@ import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.command.TopicTrial;
+import io.streamwright.change.replay.ReplayQueue;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
@@ -180,9 +181,10 @@ final class Reset {
                 .topics()
                 .endOffsets(Set.of(replays.partition()))
                 .values());
-        Set<HashCode> queued = Maps.filterValues(
-                        replays.states(application.log(), endOffset), ReplayState.QUEUED::equals)
-                .keySet();
+        var queue = new ReplayQueue(replays, application.log());
+        queue.readUpTo(endOffset);
+        List<HashCode> queued = new ArrayList<>();
+        queue.visit(queue.inputs(), replay -> queued.add(replay.id()));
         byte[] withdrawn = ReplayTopic.encode(ReplayState.WITHDRAWN);
         writer.begin();
         queued.forEach(id -> writer.append(

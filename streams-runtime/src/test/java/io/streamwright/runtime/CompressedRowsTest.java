@@ -33,7 +33,7 @@ final class CompressedRowsTest extends RestoreFixture {
     private static final String FIELD = "{\"state\": \"active\"},";
 
     @ParameterizedTest
-    @CsvSource({"1,6000,60000,false", "32,6000,60000,false", "1,6000,60000,true", "2,600,500000,false"})
+    @CsvSource({"32,6000,60000,false", "1,6000,60000,false", "1,6000,60000,true", "2,600,500000,false"})
     void largeRowsAfterSmallOnes_areProcessedRestoredAndSaved(
             int partitions, int rows, int rowBytes, boolean hasSupplier) throws InterruptedException {
         String address = KafkaBroker.shared().address();
@@ -42,7 +42,14 @@ final class CompressedRowsTest extends RestoreFixture {
         String large = FIELD.repeat(rowBytes / FIELD.length());
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of(
-                        "bootstrap.servers", address, "compression.type", "zstd", "buffer.memory", 8 << 20),
+                        "bootstrap.servers",
+                        address,
+                        "compression.type",
+                        "zstd",
+                        "buffer.memory",
+                        8 << 20,
+                        "max.in.flight.requests.per.connection",
+                        1),
                 new StringSerializer(),
                 new StringSerializer())) {
             for (int row = 0; row < SMALL_ROWS + rows; row++) {

@@ -12,11 +12,13 @@ import io.streamwright.control.Rewind;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -38,7 +40,10 @@ public final class ReplayLedger {
 
     private final String applicationId;
 
-    private final List<Copy> copies = new ArrayList<>();
+    private final LogClient log;
+
+    /** The end of the topic, which is read again for each use; 0 if it has no copy. */
+    private final long endOffset;
 
     /** A replayed record, behind a position of the history. Earlier releases did not record its origin. */
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
@@ -46,11 +51,11 @@ public final class ReplayLedger {
     /** Reads an application's ledger, which is empty if it is missing or the ACLs hide it. */
     public ReplayLedger(LogClient log, String applicationId) {
         this.applicationId = applicationId;
-        long endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
-        CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
-            add(entry);
-            return true;
-        });
+        this.log = log;
+        long end = LedgerTopic.endOffset(log.topics(), applicationId);
+        boolean isEmpty = CommittedScan.scan(
+                log, LedgerTopic.of(applicationId), end, entry -> copyIn(entry).isEmpty());
+        this.endOffset = isEmpty ? 0 : end;
     }
 
     /** Reads the ledger of another application, as far as the ACLs allow. */
@@ -62,37 +67,41 @@ public final class ReplayLedger {
         }
     }
 
-    private void add(LogRecord entry) {
+    private Optional<Copy> copyIn(LogRecord entry) {
         if (Event.Former.inLedger(entry).isPresent()) {
-            return;
+            return Optional.empty();
         }
         List<String> fields =
                 Splitter.on(' ').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
-        switch (fields.get(0)) {
-            case "" -> addCopy(entry, Optional.empty());
+        Optional<Origin> origin = switch (fields.get(0)) {
+            case "" -> Optional.empty();
             case COPY ->
-                addCopy(
-                        entry,
-                        Optional.of(new Origin(
-                                new TopicPartition(fields.get(1).intern(), Integer.parseInt(fields.get(2))),
-                                Long.parseLong(fields.get(3)),
-                                fields.get(4).intern(),
-                                Long.parseLong(fields.get(5)))));
+                Optional.of(new Origin(
+                        new TopicPartition(fields.get(1), Integer.parseInt(fields.get(2))),
+                        Long.parseLong(fields.get(3)),
+                        fields.get(4),
+                        Long.parseLong(fields.get(5))));
             default ->
                 throw new IllegalArgumentException(LedgerTopic.of(applicationId) + " has an unknown entry at offset "
                         + entry.offset() + ". Use the version that wrote it");
-        }
-    }
-
-    private void addCopy(LogRecord entry, Optional<Origin> origin) {
-        copies.add(new Copy(
+        };
+        return Optional.of(new Copy(
                 entry.offset(),
                 HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)),
                 origin));
     }
 
-    public List<Copy> copies() {
-        return List.copyOf(copies);
+    public void forEach(Consumer<Copy> visitor) {
+        CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
+            copyIn(entry).ifPresent(visitor);
+            return true;
+        });
+    }
+
+    private long count(Predicate<Copy> filter) {
+        var count = new AtomicLong();
+        forEach(copy -> count.addAndGet(filter.test(copy) ? 1 : 0));
+        return count.get();
     }
 
     /**
@@ -103,15 +112,12 @@ public final class ReplayLedger {
      * @param savepoint the offset at which the restored state was saved; empty for a reset
      */
     public void checkRewind(Preflight check, History history, Rewind inputs, Optional<Long> savepoint) {
-        long count = copies.stream()
-                .filter(copy -> copy.origin
-                        // A call that is pending in the savepoint is repeated although its input is not read again.
-                        .map(origin -> !history.isInternal(origin)
-                                && (inputs.repeats(origin, false)
-                                        || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY)
-                                                && !history.isUndone(origin))))
-                        .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)))
-                .count();
+        long count = count(copy -> copy.origin
+                // A call that is pending in the savepoint is repeated although its input is not read again.
+                .map(origin -> !history.isInternal(origin)
+                        && (inputs.repeats(origin, false)
+                                || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY) && !history.isUndone(origin))))
+                .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)));
         refuse(check, count);
     }
 
@@ -125,10 +131,8 @@ public final class ReplayLedger {
     }
 
     private long countOriginalsIn(Rewind inputs) {
-        return copies.stream()
-                .flatMap(copy -> copy.origin.stream())
-                .filter(origin -> inputs.repeats(origin, false))
-                .count();
+        return count(copy ->
+                copy.origin.filter(origin -> inputs.repeats(origin, false)).isPresent());
     }
 
     private void refuse(Preflight check, long count) {

@@ -3,33 +3,28 @@ package io.streamwright.change.replay;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
-import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.BoundedLookup;
-import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.Blueprint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -37,14 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the {@link ReplayTopic} for the tasks of one instance. It keeps only the offsets of the queued records.
+ * Follows the {@link ReplayTopic} for the tasks of one instance.
  *
  * <p>Thread-safe. The monitor is held while the topic is read, so no worker takes it.
  */
 public final class ReplayFeed {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayFeed.class);
-    private static final int BATCH_RECORDS = 10_000;
-    private static final int BATCH_BYTES = 4 << 20;
+    private static final long BATCH_BYTES = HeapShare.REPLAYS_OF_A_TASK.bytes();
+    private static final int REPLAY_OVERHEAD_BYTES = 400;
     private static final long INTERVAL_MS = 500;
     private static final long DENIED_INTERVAL_MS = 30_000;
 
@@ -61,16 +56,13 @@ public final class ReplayFeed {
     /** When the next lookup is due; {@link Long#MAX_VALUE} while one runs. */
     private final AtomicLong dueMs = new AtomicLong(Long.MIN_VALUE);
 
-    // Guarded by this. In the order of their offsets.
-    private final Map<HashCode, Queued> queued = new LinkedHashMap<>();
+    // Guarded by this.
     private final Set<String> checkedTopics = new HashSet<>();
-    private long position;
+    private ReplayQueue queue;
 
     // Volatile: written under the monitor, and read without it.
     private volatile Set<TopicPartition> inputsWithReplays = Set.of();
     private volatile boolean isDenied;
-
-    private record Queued(long offset, TopicPartition input) {}
 
     /**
      * The next records of a task.
@@ -83,6 +75,7 @@ public final class ReplayFeed {
         this.topic = new ReplayTopic(config.applicationId());
         this.topology = topology;
         this.log = log;
+        this.queue = new ReplayQueue(topic, log);
         this.fills = fills;
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
         this.edits = Suppliers.memoize(() -> EditMarks.in(fills.recorded()));
@@ -150,7 +143,7 @@ public final class ReplayFeed {
 
     /** Returns whether all records that are queued by now for some inputs have been taken. Blocks. */
     public synchronized boolean isDrained(Set<TopicPartition> inputs) {
-        return isDenied || (refresh() <= position && !hasQueued(inputs));
+        return isDenied || (refresh() <= queue.position() && !hasQueued(inputs));
     }
 
     /** Reads the new entries, and returns the high watermark from before that. */
@@ -161,10 +154,10 @@ public final class ReplayFeed {
             if (!log.topics().partitionCounts(Set.of(topic.name())).isEmpty()) {
                 endOffset = requireNonNull(log.topics().endOffsets(partitions).get(topic.partition()));
             }
-            if (endOffset < position) { // the topic was deleted
+            if (endOffset < queue.position()) { // the topic was deleted
                 forget();
             }
-            if (endOffset > position) {
+            if (endOffset > queue.position()) {
                 readUpTo(requireNonNull(log.topics().stableOffsets(partitions).get(topic.partition())));
             }
             isDenied = false;
@@ -182,21 +175,13 @@ public final class ReplayFeed {
     }
 
     private void forget() {
-        queued.clear();
-        position = 0;
+        queue = new ReplayQueue(topic, log);
         inputsWithReplays = Set.of();
     }
 
     private void readUpTo(long stableOffset) {
-        CommittedScan.scan(log, topic.partition(), position, stableOffset, entry -> {
-            queued.remove(ReplayTopic.idOf(entry));
-            topic.queuedIn(entry)
-                    .ifPresent(replay -> queued.put(replay.id(), new Queued(entry.offset(), replay.input())));
-            position = entry.offset() + 1;
-            return true;
-        });
-        position = Math.max(position, stableOffset);
-        inputsWithReplays = queued.values().stream().map(Queued::input).collect(Collectors.toSet());
+        queue.readUpTo(stableOffset);
+        inputsWithReplays = queue.inputs();
         subscribers.forEach(this::notifyIfQueued);
         inputsWithReplays.forEach(input -> warnIfUnread(input.topic()));
     }
@@ -223,26 +208,15 @@ public final class ReplayFeed {
 
     private synchronized Batch read(Set<TopicPartition> inputs, OptionalLong awaitedOffset) {
         long endOffset = Math.min(refresh(), awaitedOffset.orElse(Long.MAX_VALUE));
-        if (position < endOffset) {
+        if (queue.position() < endOffset) {
             return new Batch(List.of(), OptionalLong.of(endOffset));
         }
-        NavigableSet<Long> offsets = queued.values().stream()
-                .filter(entry -> inputs.contains(entry.input))
-                .limit(BATCH_RECORDS)
-                .map(Queued::offset)
-                .collect(Collectors.toCollection(TreeSet::new));
         List<Replay> replays = new ArrayList<>();
         var bytes = new AtomicLong();
-        if (!offsets.isEmpty()) {
-            CommittedScan.scan(log, topic.partition(), offsets.first(), offsets.last() + 1, entry -> {
-                if (offsets.contains(entry.offset())) {
-                    Replay replay = topic.queuedIn(entry).orElseThrow();
-                    replays.add(replay);
-                    bytes.addAndGet(replay.sizeBytes());
-                }
-                return bytes.get() < BATCH_BYTES;
-            });
-        }
+        queue.visit(inputs, replay -> {
+            replays.add(replay);
+            return bytes.addAndGet(replay.sizeBytes() + REPLAY_OVERHEAD_BYTES) < BATCH_BYTES;
+        });
         return new Batch(replays, OptionalLong.empty());
     }
 

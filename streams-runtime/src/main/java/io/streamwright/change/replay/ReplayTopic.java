@@ -11,9 +11,8 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -67,14 +66,17 @@ public record ReplayTopic(String applicationId) {
         return out.toByteArray();
     }
 
-    /** Reads the state of each replay below an offset. */
-    public Map<HashCode, ReplayState> states(LogClient log, long endOffset) {
-        Map<HashCode, ReplayState> states = new LinkedHashMap<>();
+    /** Reads the state of each replay below an offset, and returns a lookup by id. */
+    @SuppressWarnings("EnumOrdinal") // they are not stored
+    public Function<HashCode, Optional<ReplayState>> states(LogClient log, long endOffset) {
+        var states = new DigestTable();
         CommittedScan.scan(log, partition(), endOffset, entry -> {
-            states.put(idOf(entry), stateOf(entry));
+            states.put(idOf(entry), stateOf(entry).ordinal());
             return true;
         });
-        return states;
+        return id -> states.get(id).stream()
+                .mapToObj(state -> ReplayState.values()[(int) state])
+                .findAny();
     }
 
     public static HashCode idOf(LogRecord entry) {
