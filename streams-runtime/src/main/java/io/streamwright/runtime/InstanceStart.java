@@ -284,8 +284,13 @@ final class InstanceStart {
             workers.wakeup();
         };
         Optional<OriginalOffsets> original = verified.shadow()
-                .map(start ->
-                        steps.call("look up the original", () -> start.limits(verified.layout()::current, limit)));
+                .map(start -> steps.call(
+                        "look up the original",
+                        () -> start.limits(
+                                verified.layout()::current,
+                                limit,
+                                services.clock(),
+                                services.board()::originalRetired)));
         original.ifPresent(limits -> limits.start(untracedLoops(verified), orders::isLive));
         var requests = new RequestFeed(
                 log.forBookkeeping(),

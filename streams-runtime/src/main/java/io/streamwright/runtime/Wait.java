@@ -60,7 +60,7 @@ public record Wait(Kind kind, String sentence) {
         FILL,
         /** The application is drained, and reads no input until it is resumed. */
         DRAINED,
-        /** A switch has retired the application, which never reads input again. */
+        /** A switch has retired the application, or a shadow's original, so it never reads input again. */
         RETIRED
     }
 

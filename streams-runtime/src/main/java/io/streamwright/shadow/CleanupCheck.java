@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * Decides by their roles which applications a {@link ShadowCleanup} concerns, and which topics they still need. It changes nothing.
@@ -37,7 +38,7 @@ record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
             case PRODUCTION -> List.of(ofUnmarked(selected));
             case SHADOW -> List.of(ofShadow(selected));
             case TAKEN_OVER -> ofSuccessor(selected);
-            case RETIRED -> List.of(ofRetired(selected, own));
+            case RETIRED -> withPredecessors(selected, own);
         };
     }
 
@@ -86,15 +87,35 @@ record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
         originalOf(successor).ifPresent(id -> {
             Inventory original =
                     inventoryOf(id, ofOriginal, "give the settings of the original's user with --original-config-file");
-            both.add(
+            both.addAll(
                     original.application()
                                     .readImage()
                                     .isRetiredFor(successor.application().id())
-                            ? ofRetired(original, ofOriginal)
-                            : Leftovers.none(original, "it has no record of this retirement"));
+                            ? withPredecessors(original, ofOriginal)
+                            : List.of(Leftovers.none(successor, id, "it has no record of this retirement")));
         });
         both.add(Leftovers.copiesOf(successor, waitingLetters(successor, own)));
         return both;
+    }
+
+    /** The oldest comes first, because only the mark of each names the one before it. */
+    private List<Leftovers> withPredecessors(Inventory retired, User user) {
+        List<Leftovers> all = new ArrayList<>();
+        originalOf(retired).ifPresent(id -> {
+            try {
+                Inventory earlier = inventoryOf(id, user, "");
+                if (earlier.application()
+                        .readImage()
+                        .isRetiredFor(retired.application().id())) {
+                    all.addAll(withPredecessors(earlier, user));
+                }
+            } catch (AuthorizationException ofAnotherUser) {
+                all.add(Leftovers.none(
+                        retired, id, "this user lacks its ACLs. Unless that is done, clear it up by its own id"));
+            }
+        });
+        all.add(ofRetired(retired, user));
+        return all;
     }
 
     /** Follows the successors up to the one in production, and spares what any of them uses. */

@@ -70,9 +70,10 @@ final class Leftovers {
         return Sets.union(Sets.union(recorded.inputs(), recorded.globals()), recorded.outputs());
     }
 
-    static Leftovers none(Inventory inventory, String reason) {
+    /** Only says that the original of an application stays. */
+    static Leftovers none(Inventory inventory, String original, String reason) {
         var found = new Leftovers(inventory, Set.of());
-        found.kept.put("application " + found.names.id(), reason);
+        found.kept.put("application " + original, reason);
         return found;
     }
 
@@ -117,7 +118,7 @@ final class Leftovers {
     private void addCopies(Predicate<String> hasWaitingLetters) {
         for (String copy : Sets.filter(listed, names::isCopy)) {
             if (hasWaitingLetters.test(copy)) {
-                keep(copy, "dead letters wait in it");
+                keep(copy, "dead letters wait in it, or may after the restore of a backup");
             } else {
                 add(copy);
             }

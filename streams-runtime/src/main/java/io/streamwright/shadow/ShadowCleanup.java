@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>After it has taken over: its copies, and the internal topics, copies and group of its retired original. It may run.
- *   <li>If it is retired: its own internal topics, copies and group.
+ *   <li>If it is retired: its own internal topics, copies and group, and those of its retired predecessors.
  *   <li>If it is a shadow: all of its topics, and its group.
  * </ul>
  *

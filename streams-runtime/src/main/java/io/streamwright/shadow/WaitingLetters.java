@@ -7,11 +7,12 @@ import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetter;
 import io.streamwright.topology.ShadowTopics;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Tells whether dead letters wait in a copy. The records decide, since a handler may choose any topic for them. */
+/** Tells whether dead letters wait in a copy, or could again after a restore. The records decide, since a handler may choose any topic for them. */
 record WaitingLetters(StoppedApplication application, StreamsConfig settings, LogProvider logs)
         implements Predicate<String> {
     @Override
@@ -22,11 +23,11 @@ record WaitingLetters(StoppedApplication application, StreamsConfig settings, Lo
         }
         Set<DeadLetter.Status> found = EnumSet.noneOf(DeadLetter.Status.class);
         Party.deadLetters(application.id(), copy, settings, logs).forEach(letter -> found.add(letter.status()));
-        // A dead letter from an internal topic seems void once that topic is cleared up.
-        return found.contains(DeadLetter.Status.WAITING)
-                || found.contains(DeadLetter.Status.UNORDERED)
-                || (found.contains(DeadLetter.Status.VOID)
-                        && application.readImage().retirement().isPresent());
+        // One from an internal topic seems void once that topic is cleared up.
+        return application.readImage().retirement().isPresent()
+                ? !Collections.disjoint(
+                        found, Set.of(DeadLetter.Status.WAITING, DeadLetter.Status.UNORDERED, DeadLetter.Status.VOID))
+                : !found.isEmpty();
     }
 
     private boolean hasDeadLetters(String copy) {

@@ -101,7 +101,8 @@ final class AfterSwitchTest {
         InstanceStatus status = original.status();
         assertThat(status.liveness().ok()).isTrue();
         assertThat(status.readiness())
-                .isEqualTo(new InstanceStatus.Health(false, "The application is retired for app-v2."));
+                .isEqualTo(
+                        new InstanceStatus.Health(false, "The application is retired for app-v2. Stop this instance."));
         assertThat(status.tasks()).extracting(task -> task.waitingFor().kind()).containsOnly(Wait.Kind.RETIRED);
     }
 
@@ -177,6 +178,20 @@ final class AfterSwitchTest {
     }
 
     @Test
+    void firstSwitchWasNotClearedUp_itsOriginalGoesToo() throws InterruptedException {
+        switched();
+        start(sums(), V3);
+        switchTo(V3);
+        started.forEach(StreamsApp::close);
+
+        interruptAfterEachDeletion(() -> {}, V3);
+
+        assertThat(topics.names())
+                .filteredOn(topic -> !topic.startsWith("app-v3"))
+                .containsOnly("in", "out", "dead", RECORD, DeploymentTopic.nameFor("app-v2"));
+    }
+
+    @Test
     void shadowIsGivenUp_cannotStartUntilAllIsDeleted() throws InterruptedException {
         start(sums());
         Set<String> before = Set.copyOf(topics.names());
@@ -211,7 +226,7 @@ final class AfterSwitchTest {
     }
 
     @Test
-    void deadLetterWaitsInACopy_copyStaysUntilItIsReplayed() throws InterruptedException {
+    void deadLetterWaitsInACopy_copyStaysAlsoAfterItsReplay() throws InterruptedException {
         String copy = COPIES.copyOf("dead");
         harness.createTopic(copy, 1);
         harness.write(copy, "a", "no dead letter");
@@ -219,11 +234,12 @@ final class AfterSwitchTest {
         switched().close();
         ShadowCleanup byId = ShadowCleanup.of(harness.settings("application.id", "app-v2"));
 
-        assertThat(byId.run()).contains("topic " + copy + " stays: dead letters wait in it");
+        assertThat(byId.run()).anyMatch(line -> line.contains(copy + " stays: dead letters wait"));
         DeadLetterQueue.of(harness.settings("application.id", "app-v2", "errors.dead.letter.queue.topic.name", copy))
                 .replay(any -> true);
 
-        assertThat(byId.run()).contains("delete topic " + copy);
+        byId.run();
+        assertThat(topics.names()).contains(copy);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,22 @@ final class RunningRequestsTest {
             shadow.runUntil("those producers are closed", used::isEmpty);
             shadow.write(List.of(new ProducerRecord<>("in", null, 2L, "a", 2L)));
             shadow.runUntil("a new one has written", () -> shadow.read("out").size() == 2);
+        }
+    }
+
+    @Test
+    void originalSwitchesToAnother_runningShadowNamesTheSuccessor() {
+        try (var original = new SimulatedApp(passing(), new Properties(), directory, 1);
+                SimulatedApp shadow = original.addApplication("trial", passing(), Map.of("shadow.of", "app"))) {
+            List.of("in", "out").forEach(topic -> original.createTopic(topic, 1));
+            shadow.deploy(passing());
+
+            append(original, new Entry.Retirement("next", Set.of()));
+
+            assertThat(Warnings.of("io.streamwright.change.shadow.RetirementWatch", () -> shadow.runFor(12_000)))
+                    .singleElement()
+                    .asString()
+                    .contains("app is retired for next");
         }
     }
 

@@ -55,7 +55,9 @@ final class ClearUpCommand implements Runnable {
             List<String> lines = dryRun ? tool.plan() : tool.run();
             lines.forEach(streams.out()::println);
             if (lines.isEmpty()) {
-                streams.out().println("application " + id + " has nothing to clear up");
+                streams.out()
+                        .println("nothing to clear up: no application " + id
+                                + " was found. If it was not cleared up before, check the id");
             } else {
                 streams.out().println(dryRun ? "dry run: nothing was changed" : "cleared up");
             }

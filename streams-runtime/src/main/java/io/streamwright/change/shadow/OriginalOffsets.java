@@ -52,6 +52,7 @@ public final class OriginalOffsets implements SteppedLoop {
     private final Predicate<String> isLimited;
     private final Supplier<TaskLayout> layout;
     private final Consumer<InputLimits> onChange;
+    private final RetirementWatch retirement;
 
     private volatile BooleanSupplier isLive = () -> false;
     private Map<TopicPartition, Long> committed = Map.of();
@@ -76,13 +77,15 @@ public final class OriginalOffsets implements SteppedLoop {
             String shadow,
             Predicate<String> isLimited,
             Supplier<TaskLayout> layout,
-            Consumer<InputLimits> onChange) {
+            Consumer<InputLimits> onChange,
+            RetirementWatch retirement) {
         this.topics = topics;
         this.original = original;
         this.shadow = shadow;
         this.isLimited = isLimited;
         this.layout = layout;
         this.onChange = onChange;
+        this.retirement = retirement;
     }
 
     /** Stops the inputs until their limits are known. Call it before any task opens. */
@@ -109,7 +112,9 @@ public final class OriginalOffsets implements SteppedLoop {
             return NEVER;
         }
         try {
+            Map<TopicPartition, Long> before = committed;
             follow(nowMs);
+            retirement.step(nowMs, /* hasMoved= */ !committed.equals(before));
             return nowMs + INTERVAL_MS;
         } catch (RuntimeException failure) { // also that of a log which is closed meanwhile
 
@@ -221,5 +226,7 @@ public final class OriginalOffsets implements SteppedLoop {
     }
 
     @Override
-    public void reset(RuntimeException cause) {}
+    public void reset(RuntimeException cause) {
+        retirement.reset(cause);
+    }
 }

@@ -29,6 +29,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Clock;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
@@ -328,7 +329,11 @@ public final class ShadowStart {
     }
 
     /** Returns the source of the limits. An input has none if the original has recorded its inputs without it. */
-    public OriginalOffsets limits(Supplier<TaskLayout> layout, Consumer<InputLimits> onChange) {
+    public OriginalOffsets limits(
+            Supplier<TaskLayout> layout,
+            Consumer<InputLimits> onChange,
+            Clock clock,
+            Consumer<String> onOriginalRetired) {
         Set<String> committed = Set.copyOf(
                 Collections2.transform(topics.lastCommittedOffsets(original).keySet(), TopicPartition::topic));
         Set<String> unlimited = new HashSet<>(ShadowTopics.writtenFor(topology, config));
@@ -344,7 +349,14 @@ public final class ShadowStart {
                     unread,
                     original);
         }
-        return new OriginalOffsets(topics, original, names.id(), topic -> !unlimited.contains(topic), layout, onChange);
+        return new OriginalOffsets(
+                topics,
+                original,
+                names.id(),
+                topic -> !unlimited.contains(topic),
+                layout,
+                onChange,
+                new RetirementWatch(log, original, names.id(), clock, onOriginalRetired));
     }
 
     private IncompatibleDeploymentException refusal(String reason) {

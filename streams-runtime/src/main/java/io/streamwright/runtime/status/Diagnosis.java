@@ -9,7 +9,6 @@ import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.ApplicationRole;
 import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.TaskReport.Input;
 import io.streamwright.runtime.TaskReport.Restore;
@@ -161,9 +160,9 @@ final class Diagnosis {
         if (stage == Stage.FAILED || stage == Stage.CLOSED) {
             return stopped(id, stage);
         }
-        ApplicationRole role = sources.board().role();
-        if (role.isRetired()) {
-            return new Wait(Kind.RETIRED, "The application is " + role + ". Stop this instance.");
+        Optional<String> retirement = sources.board().retirement();
+        if (retirement.isPresent()) {
+            return new Wait(Kind.RETIRED, retirement.get());
         }
         Optional<Wait> heldUp = fullDisk(task)
                 .or(() -> status != null && commitsDespiteOutage(status) ? Optional.empty() : outage())

@@ -38,8 +38,9 @@ final class HealthChecks {
 
     /** Checks an application that is running or rebalancing. */
     static Health readiness(boolean isRebalancing, StatusBoard board, Observation seen, List<TaskReport> tasks) {
-        if (board.role().isRetired()) {
-            return new Health(false, "The application is " + board.role() + ".");
+        Optional<String> retirement = board.retirement();
+        if (retirement.isPresent()) {
+            return new Health(false, retirement.get());
         }
         Optional<String> startupStep = board.startupStep();
         if (startupStep.isPresent()) {

@@ -49,6 +49,9 @@ public final class StatusBoard {
     // Volatile: set by the thread that follows the deployment topic.
     private volatile ApplicationRole role = ApplicationRole.UNKNOWN;
 
+    // Volatile: set by the thread that follows a shadow's original.
+    private volatile Optional<String> ofOriginal = Optional.empty();
+
     // Volatile: set by the failover thread.
     private volatile boolean isWithdrawn;
 
@@ -99,6 +102,16 @@ public final class StatusBoard {
 
     public ApplicationRole role() {
         return role;
+    }
+
+    /** Notes the sentence for a shadow whose original has switched to another. */
+    public void originalRetired(String finding) {
+        ofOriginal = Optional.of(finding);
+    }
+
+    /** Returns a sentence if a retirement has ended this instance's input for good. */
+    Optional<String> retirement() {
+        return role.isRetired() ? Optional.of("The application is " + role + ". Stop this instance.") : ofOriginal;
     }
 
     /** Notes whether the instance stays out of its group, because it cannot reach a broker. */
