@@ -90,11 +90,6 @@ final class BaseTables {
         return !choices.dice("caches").oneIn(4);
     }
 
-    /** Returns whether a table's own stream lacks a processor's writes, as in Kafka Streams. */
-    boolean hidesWrites(View view) {
-        return isWritten(view) && !(hasCaches() && view.isCached());
-    }
-
     private static boolean isPlainStore(View view) {
         return view.isStored() && (view.operator() == Operator.SOURCE || view.operator() == Operator.STREAM_SUM);
     }

@@ -13,6 +13,8 @@ enum Excuse {
     ACCEPTED_QUESTION("^the user accepts: (.*)"),
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
     OUTPUT_NOT_FILLED("output (\\S+) is not filled"),
+    /** It has no end, since it is about the later writes too. */
+    UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
     PARTIAL_INPUT_WITHOUT_STORES("^input (\\S+) .*, so the outputs of its table may become wrong"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),

@@ -12,7 +12,6 @@ import io.streamwright.testing.oracle.View.Operator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,8 +35,6 @@ final class Judge {
     private final Tally tally;
     private final OutputNotices outputs;
     private final StoreNotices stores;
-    /** The tables whose stream {@linkplain BaseTables#hidesWrites lacks a processor's writes}, and so is not the table's output. */
-    private final Set<String> lackingWrites = new HashSet<>();
 
     private Version version = Version.EMPTY;
 
@@ -75,12 +72,6 @@ final class Judge {
     void deployed(Version next, TopologyDescription description) {
         version = next;
         stores.deployed(next, description);
-        for (View view : next.views()) {
-            boolean onlyPasses = !view.isStored() && view.operator().transforms();
-            if (bases.hidesWrites(view) || (onlyPasses && lackingWrites.containsAll(view.inputs()))) {
-                lackingWrites.add(view.name());
-            }
-        }
     }
 
     boolean wasWarnedOf(String topic) {
@@ -143,10 +134,6 @@ final class Judge {
     }
 
     private void compareOutput(View view, Map<RowKey, Long> rows) {
-        if (lackingWrites.contains(view.name())) {
-            tally.leaveUnjudged();
-            return;
-        }
         Map<String, Long> expected = new TreeMap<>();
         rows.forEach((key, value) -> expected.put(key.toString(), value));
         expected.entrySet()

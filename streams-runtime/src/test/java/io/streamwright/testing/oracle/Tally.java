@@ -8,7 +8,6 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import java.util.Collection;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
 final class Tally {
     private final Set<Situation> situations = EnumSet.noneOf(Situation.class);
     private final SetMultimap<Excuse, Long> excused = TreeMultimap.create();
-    private final Set<Long> partlyJudged = new HashSet<>();
 
     /** By an action and a later one. */
     private final SetMultimap<List<Action>, Long> pairs = HashMultimap.create();
@@ -51,10 +49,6 @@ final class Tally {
         excused.put(reason, seed);
     }
 
-    void leaveUnjudged() {
-        partlyJudged.add(seed);
-    }
-
     boolean isEmpty() {
         return seeds == 0;
     }
@@ -74,7 +68,6 @@ final class Tally {
         var text = new StringBuilder(seeds + " lifetimes, "
                 + Set.copyOf(excused.values()).size() + " excused: "
                 + Maps.transformValues(excused.asMap(), Collection::size)
-                + "\n" + partlyJudged.size() + " with a stream that lacks a processor's writes, and is not compared"
                 + "\nseeds in which the row's action came before the column's:\n" + cell(""));
         Stream.of(Action.values()).forEach(second -> text.append(cell(second)));
         for (Action first : Action.values()) {
