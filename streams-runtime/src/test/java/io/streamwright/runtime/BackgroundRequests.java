@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedThread;
@@ -20,6 +21,8 @@ public final class BackgroundRequests implements Executor {
     private long delayedUntilMs;
     private boolean isInJob;
     private boolean isEnding;
+    /** The job that waits with the lock of the replays, or null. It runs alone, since one that needed the lock would never end its turn. */
+    private SimulatedThread lockHolder;
 
     BackgroundRequests(Timeline timeline) {
         this.timeline = timeline;
@@ -47,7 +50,11 @@ public final class BackgroundRequests implements Executor {
 
     void step() {
         isInJob = true;
-        List.copyOf(jobs).forEach(SimulatedThread::step);
+        for (SimulatedThread job : List.copyOf(jobs)) {
+            if ((lockHolder == null || lockHolder.hasEnded() || lockHolder == job) && job.step()) {
+                lockHolder = job.holdsLockOf(ReplayFeed.class) ? job : null;
+            }
+        }
         isInJob = false;
         jobs.removeIf(SimulatedThread::hasEnded);
     }

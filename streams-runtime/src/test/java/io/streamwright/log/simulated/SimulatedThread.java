@@ -1,11 +1,16 @@
 package io.streamwright.log.simulated;
 
 import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.loop.BlockingCalls;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Runs blocking code within a simulation. It has a thread for the sake of its stack, but runs only during {@link #step}, while the test's
@@ -15,6 +20,8 @@ public final class SimulatedThread {
     private static final Executor STACKS = new BlockingCalls("simulated");
     private static final ThreadLocal<SimulatedThread> CURRENT = new ThreadLocal<>();
 
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
     private final Runnable code;
 
     // The other fields belong to the side that has the turn.
@@ -22,6 +29,7 @@ public final class SimulatedThread {
     private final Semaphore testsTurn = new Semaphore(0);
 
     private BooleanSupplier mayContinue = () -> true;
+    private volatile Thread thread; // the test also reads it during a turn that does not end
     private boolean hasBegun;
     private boolean hasEnded;
     private boolean isKilled;
@@ -73,12 +81,27 @@ public final class SimulatedThread {
             hasBegun = true;
             STACKS.execute(this::run);
         }
-        testsTurn.acquireUninterruptibly();
+        while (!Uninterruptibles.tryAcquireUninterruptibly(testsTurn, PATIENCE)) {
+            if (thread != null && thread.getState() == Thread.State.BLOCKED) {
+                throw new AssertionError("the holder of a lock has no turn: " + List.of(thread.getStackTrace()));
+            }
+        }
+    }
+
+    /** Returns whether the code waits while it holds the monitor of an object of some class. */
+    public boolean holdsLockOf(Class<?> type) {
+        return hasBegun
+                && !hasEnded
+                && Stream.of(ManagementFactory.getThreadMXBean()
+                                .getThreadInfo(new long[] {thread.getId()}, true, false)[0]
+                                .getLockedMonitors())
+                        .anyMatch(monitor -> monitor.getClassName().equals(type.getName()));
     }
 
     private void run() {
         SimulatedThread caller = CURRENT.get();
         CURRENT.set(this);
+        thread = Thread.currentThread();
         try {
             code.run();
         } catch (RuntimeException | Error thrown) {
