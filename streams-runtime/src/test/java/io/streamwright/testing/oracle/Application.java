@@ -1,5 +1,7 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.control.SimulatedImage;
+import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.Savepoint;
@@ -95,6 +97,20 @@ interface Application extends AutoCloseable {
             app().cluster().writeSkippedMarkers();
             return app().cluster().isAvailable() && !app().cluster().hasOpenTransactions();
         });
+    }
+
+    /** A rescale leaves orphaned topics as they are, so a version that returns to one is told to delete it. */
+    default void deleteOrphan(MisconfiguredInternalTopicException refusal) {
+        String topic =
+                refusal.getMessage().replaceAll("^internal topic (\\S+) .*orphaned at a rescale, delete it.*", "$1");
+        boolean isInUse = SimulatedImage.of(app().cluster(), app().id()).deployment().stores().values().stream()
+                .anyMatch(store -> !store.isOrphaned()
+                        && (store.topic().equals(topic) || store.inputs().containsKey(topic)));
+        if (isInUse || !app().cluster().topics().names().contains(topic)) {
+            throw refusal;
+        }
+        note(topic + " is deleted");
+        app().cluster().topics().delete(topic);
     }
 
     @Override

@@ -185,6 +185,13 @@ final class BatchOracleTest {
         check(8, ",LIFETIME,-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS,-LOST_INPUT", directory);
     }
 
+    @Test
+    @Tag("slow")
+    void deploymentReturnsToAStoreThatARescaleLeftOrphaned_startsAfterTheAdvice(
+            @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        check(7_303_092, ",LIFETIME,-STREAMS", directory);
+    }
+
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null

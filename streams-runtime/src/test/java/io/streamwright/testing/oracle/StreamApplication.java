@@ -4,6 +4,7 @@ import static com.google.common.base.Verify.verify;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
@@ -144,6 +145,9 @@ final class StreamApplication implements Application {
             }
             goBack();
             start();
+        } catch (MisconfiguredInternalTopicException refusal) {
+            deleteOrphan(refusal);
+            startIfStopped();
         }
     }
 

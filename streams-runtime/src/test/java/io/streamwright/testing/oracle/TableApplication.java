@@ -8,6 +8,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
 import io.streamwright.savepoint.Rescaling;
@@ -269,6 +270,9 @@ final class TableApplication implements Application {
             new Refusals(lineage, next, bases).check(refusal);
             notices.run();
             deploy(Iterables.getLast(lineage));
+        } catch (MisconfiguredInternalTopicException refusal) {
+            deleteOrphan(refusal);
+            deployOrGoBack(next);
         }
     }
 
