@@ -1,7 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.task.input.OffsetGap;
-import io.streamwright.task.input.GapFinder;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -26,6 +24,8 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
+import io.streamwright.task.input.GapFinder;
+import io.streamwright.task.input.OffsetGap;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
@@ -54,7 +54,7 @@ final class TaskDefinitions {
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
     private final Set<String> editedStores;
-private final Consumer<OffsetGap> gaps;
+    private final Consumer<OffsetGap> gaps;
 
     TaskDefinitions(AppServices services, LogClient log) {
         this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), gap -> {});
@@ -66,8 +66,9 @@ private final Consumer<OffsetGap> gaps;
             Map<String, KeyWatch> keyWatches,
             Fills fills,
             Consumer<TaskAccess> corrections,
-            Set<String> editedStores, Consumer<OffsetGap> gaps) {
-this.gaps = gaps;
+            Set<String> editedStores,
+            Consumer<OffsetGap> gaps) {
+        this.gaps = gaps;
         this.editedStores = editedStores;
         this.fills = fills;
         this.corrections = corrections;
@@ -108,7 +109,8 @@ this.gaps = gaps;
                 globals,
                 offsetResets(spec),
                 offsetHistory::checkUncommittedInput,
-                new TopicSamples(log, ReaderOptions.Purpose.RESTORE), () -> new GapFinder(gaps, services.clock()));
+                new TopicSamples(log, ReaderOptions.Purpose.RESTORE),
+                () -> new GapFinder(gaps, services.clock()));
     }
 
     TaskEnvironment environment(TaskId id) {

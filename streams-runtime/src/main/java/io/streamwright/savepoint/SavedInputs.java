@@ -14,8 +14,6 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.KeyIndex;
 import io.streamwright.change.input.RetainedInput;
-import io.streamwright.control.EditMarks;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
@@ -153,13 +151,15 @@ final class SavedInputs {
 
     /** Returns the keys of the tables that have only the keys of an input, and none from an edit. One that is loaded from it has no others. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input) {
-        if (readers.storesOn(input.topic(), InputUse.ROWS).stream().map(this::sourceOf).anyMatch(input.topic()::equals)) {
-return List.of(() -> KeyIndex.EMPTY);
-}
-List<Supplier<KeyIndex>> tables = new ArrayList<>();
-for (String name : readers.tablesKeyedBy(input.topic(), manifest.deployment())) {
-Optional.ofNullable(manifest.changelogs().get(name))
-.flatMap(changelog -> changelog.partition(input.partition()))
+        if (readers.storesOn(input.topic(), InputUse.ROWS).stream()
+                .map(this::sourceOf)
+                .anyMatch(input.topic()::equals)) {
+            return List.of(() -> KeyIndex.EMPTY);
+        }
+        List<Supplier<KeyIndex>> tables = new ArrayList<>();
+        for (String name : readers.tablesKeyedBy(input.topic(), manifest.deployment())) {
+            Optional.ofNullable(manifest.changelogs().get(name))
+                    .flatMap(changelog -> changelog.partition(input.partition()))
                     .map(SavedTopic.Partition::file)
                     .ifPresent(file ->
                             tables.add(() -> new KeyIndex(file.records(), each -> file.forEach(directory, each))));

@@ -1,15 +1,15 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.GapFinder;
-import java.util.function.BiConsumer;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.store.TaskStores;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.input.GapFinder;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +30,15 @@ final class StoreFeeds {
                     settings.defaultExtractor(),
                     definition.samples());
             feeds.add(feed);
-GapFinder gaps = definition.gapFinders().get();
-            context.stores().restoreThrough(store, through(feed, (fetched, committed) -> gaps.loaded(fetched, context.stores().position(store), store, committed)), feed::close);
+            GapFinder gaps = definition.gapFinders().get();
+            context.stores()
+                    .restoreThrough(
+                            store,
+                            through(
+                                    feed,
+                                    (fetched, committed) -> gaps.loaded(
+                                            fetched, context.stores().position(store), store, committed)),
+                            feed::close);
         });
     }
 
@@ -40,7 +47,8 @@ GapFinder gaps = definition.gapFinders().get();
             @Override
             public long take(FetchedRecords fetched, OffsetAndMetadata committed) {
                 onBatch.accept(fetched, committed);
-try { return feed.restore(fetched, committed);
+                try {
+                    return feed.restore(fetched, committed);
                 } catch (RuntimeException e) {
                     failure = e;
                     throw e;

@@ -1,12 +1,11 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.GapFinder;
-import java.util.function.Supplier;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.store.TaskStore;
+import io.streamwright.task.input.GapFinder;
 import io.streamwright.topology.SubTopology;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -35,7 +35,8 @@ public record TaskDefinition(
         GlobalStores globals,
         Map<TopicPartition, AutoOffsetReset> offsetResets,
         Consumer<TopicPartition> requireNeverCommitted,
-        TopicSamples samples, Supplier<GapFinder> gapFinders) {
+        TopicSamples samples,
+        Supplier<GapFinder> gapFinders) {
     public TaskDefinition {
         inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
         stores = List.copyOf(stores);

@@ -15,7 +15,8 @@ public record InputLoss(String topic, Set<String> stores, String cause, boolean 
     }
 
     public String describe() {
-        return "input " + topic + " " + cause + ", so " + (stores.isEmpty() ? "the outputs of its table" : "the stores " + stores) + " may become wrong";
+        return "input " + topic + " " + cause + ", so "
+                + (stores.isEmpty() ? "the outputs of its table" : "the stores " + stores) + " may become wrong";
     }
 
     /** Returns a copy that is a mere doubt unless a condition holds. */

@@ -1,12 +1,11 @@
 package io.streamwright.change.input;
 
-import java.util.Optional;
-import java.util.BitSet;
-import java.nio.LongBuffer;
 import com.google.common.hash.Hashing;
 import io.streamwright.log.LogRecord;
+import java.nio.LongBuffer;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.BitSet;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Numbers a set of keys, in eight bytes of heap each. Keys with the same 64-bit hash count as one. Immutable. */
@@ -19,54 +18,58 @@ public final class KeyIndex {
     /** Takes the keys of at most {@code count} records, except those of tombstones. */
     public KeyIndex(long count, Consumer<Consumer<LogRecord>> records) {
         this(hashesOf(count, records));
-}
+    }
 
-/** Takes the array over. */
-private KeyIndex(LongBuffer filled) {
-long[] all = filled.array();
-Arrays.sort(all, 0, filled.position());
-int distinct = 0;
-for (int index = 0; index < filled.position(); index++) {
-if (distinct == 0 || all[index] != all[distinct - 1]) {
-all[distinct++] = all[index];
-}
-}
-this.hashes = all;
+    /** Takes the array over. */
+    private KeyIndex(LongBuffer filled) {
+        long[] all = filled.array();
+        Arrays.sort(all, 0, filled.position());
+        int distinct = 0;
+        for (int index = 0; index < filled.position(); index++) {
+            if (distinct == 0 || all[index] != all[distinct - 1]) {
+                all[distinct++] = all[index];
+            }
+        }
+        this.hashes = all;
         this.size = distinct;
     }
 
     private static LongBuffer hashesOf(long count, Consumer<Consumer<LogRecord>> records) {
-LongBuffer all = LongBuffer.allocate(Math.toIntExact(count));
-records.accept(record -> {
-if (record.key() != null && record.value() != null) {
-all.put(hashOf(record.key()));
-}
-});
-return all;
-}
+        LongBuffer all = LongBuffer.allocate(Math.toIntExact(count));
+        records.accept(record -> {
+            if (record.key() != null && record.value() != null) {
+                all.put(hashOf(record.key()));
+            }
+        });
+        return all;
+    }
 
-/** Returns the keys whose last record in a changelog is no tombstone; empty if it has too many records. */
-static Optional<KeyIndex> ofRowsIn(RetainedInput changelog, int maxRecords) {
-LongBuffer written = LongBuffer.allocate((int) Math.min(maxRecords, changelog.endOffset() + 1));
-boolean fits = changelog.scan(0, Long.MAX_VALUE, record -> record.key() == null || written.put(hashOf(record.key())).hasRemaining());
-if (!fits) {
-return Optional.empty();
-}
-var all = new KeyIndex(written);
-var hasRow = new BitSet();
-changelog.scan(0, Long.MAX_VALUE, record -> {
-int index = all.indexOf(record);
-if (index >= 0) {
-hasRow.set(index, record.value() != null);
-}
-return true;
-});
-LongBuffer rows = LongBuffer.allocate(hasRow.cardinality());
-hasRow.stream().forEach(index -> rows.put(all.hashes[index]));
-return Optional.of(new KeyIndex(rows));
-}
+    /** Returns the keys whose last record in a changelog is no tombstone; empty if it has too many records. */
+    static Optional<KeyIndex> ofRowsIn(RetainedInput changelog, int maxRecords) {
+        LongBuffer written = LongBuffer.allocate((int) Math.min(maxRecords, changelog.endOffset() + 1));
+        boolean fits = changelog.scan(
+                0,
+                Long.MAX_VALUE,
+                record -> record.key() == null
+                        || written.put(hashOf(record.key())).hasRemaining());
+        if (!fits) {
+            return Optional.empty();
+        }
+        var all = new KeyIndex(written);
+        var hasRow = new BitSet();
+        changelog.scan(0, Long.MAX_VALUE, record -> {
+            int index = all.indexOf(record);
+            if (index >= 0) {
+                hasRow.set(index, record.value() != null);
+            }
+            return true;
+        });
+        LongBuffer rows = LongBuffer.allocate(hasRow.cardinality());
+        hasRow.stream().forEach(index -> rows.put(all.hashes[index]));
+        return Optional.of(new KeyIndex(rows));
+    }
 
-static long hashOf(byte[] key) {
+    static long hashOf(byte[] key) {
         return Hashing.farmHashFingerprint64().hashBytes(key).asLong();
     }
 

@@ -1,27 +1,28 @@
 package io.streamwright.change.input;
 
+import com.google.common.collect.Sets;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.LogClient;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.OffsetGap;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Tables;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import io.streamwright.topology.Blueprint;
-import io.streamwright.store.RowEdits;
-import com.google.common.collect.Sets;
-import io.streamwright.log.LogClient;
-import java.util.Map;
-import io.streamwright.assign.TaskLayout;
-import java.util.List;
-import io.streamwright.control.StoreRecord;
-import org.apache.kafka.common.TopicPartition;
-import java.util.function.Supplier;
-import io.streamwright.topology.Tables;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
 /** Describes the stores of a running application to {@link RetainedInput}. Immutable. */
 public final class LiveReaders {
     /** Limits the heap for a table's keys to 16 MB. */
     private static final int MAX_CHANGELOG_RECORDS = 1_000_000;
 
     private final Tables tables;
-private final TaskLayout layout;
+    private final TaskLayout layout;
     private final Map<String, StoreRecord> stores;
     private final InputReaders readers;
 
@@ -30,7 +31,7 @@ private final TaskLayout layout;
 
     public LiveReaders(Blueprint topology, TaskLayout layout, String applicationId, Map<String, StoreRecord> stores) {
         this.tables = topology.tables();
-this.layout = layout;
+        this.layout = layout;
         this.stores = stores;
         this.readers = InputReaders.of(topology, layout, applicationId);
         this.inputsOfTables = InputReaders.inputsOfTables(topology, layout, applicationId);
@@ -38,27 +39,31 @@ this.layout = layout;
 
     Set<String> inputsWithoutState() {
         return Set.copyOf(Sets.difference(
-                layout.inputPartitions(any -> true).keySet(), Sets.union(readers.uses().rowKeySet(), inputsOfTables)));
+                layout.inputPartitions(any -> true).keySet(),
+                Sets.union(readers.uses().rowKeySet(), inputsOfTables)));
     }
 
     List<InputLoss> lossesAt(OffsetGap gap, LogClient log) {
         String topic = gap.partition().topic();
         var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
         if (gap.load().isEmpty()) {
-            return RetainedInput.at(log, gap.partition(), gap.offset()).lossesAtGap(readers, inputsOfTables.contains(topic), state);
+            return RetainedInput.at(log, gap.partition(), gap.offset())
+                    .lossesAtGap(readers, inputsOfTables.contains(topic), state);
         }
         Set<String> affected = readers.storesOn(topic, InputUse.values());
         if (affected.size() <= 1) {
             return List.of(); // the table itself gets a replaced row again
         }
         long offset = firstUnsupplied(gap.load().orElseThrow(), gap.partition().partition(), log);
-        return RetainedInput.at(log, gap.partition(), offset).lossOfLoad(gap.offset(), affected, state).stream().toList();
+        return RetainedInput.at(log, gap.partition(), offset).lossOfLoad(gap.offset(), affected, state).stream()
+                .toList();
     }
 
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input, LogClient log) {
         return readers.tablesKeyedBy(input.topic(), stores).stream()
-                .filter(name -> tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
+                .filter(name ->
+                        tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
                 .map(name -> Objects.requireNonNull(stores.get(name)))
                 .filter(StoreRecord::hasOwnChangelog)
                 .findFirst()
@@ -68,19 +73,20 @@ this.layout = layout;
                 .orElse(List.of());
     }
 
-/** Returns the offset from which records replace rows that no restore has handed to the task. */
+    /** Returns the offset from which records replace rows that no restore has handed to the task. */
     private long firstUnsupplied(OffsetGap.Load load, int partition, LogClient log) {
         var offset = new LongAccumulator(Math::max, load.endOffset());
         StoreRecord edits = stores.get(RowEdits.storeOf(load.store()));
         if (edits != null && !edits.isOrphaned()) {
-            RetainedInput.at(log, new TopicPartition(edits.topic(), partition), 0).scan(0, Long.MAX_VALUE, entry -> {
-                if (entry.value() != null) {
-                    RowEdits.formerUntil(entry.value()).stream()
-                            .filter(until -> until != RowEdits.DELETED)
-                            .forEach(until -> offset.accumulate(until + 1));
-                }
-                return true;
-            });
+            RetainedInput.at(log, new TopicPartition(edits.topic(), partition), 0)
+                    .scan(0, Long.MAX_VALUE, entry -> {
+                        if (entry.value() != null) {
+                            RowEdits.formerUntil(entry.value()).stream()
+                                    .filter(until -> until != RowEdits.DELETED)
+                                    .forEach(until -> offset.accumulate(until + 1));
+                        }
+                        return true;
+                    });
         }
         return offset.get();
     }

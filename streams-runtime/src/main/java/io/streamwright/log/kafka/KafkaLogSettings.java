@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.bytes.HeapShare;
 import static io.streamwright.StreamsConfig.GLOBAL_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.MAIN_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
@@ -8,6 +7,7 @@ import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
 import com.google.common.primitives.Ints;
 import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
 import java.time.Duration;
@@ -135,7 +135,8 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         PollLimits limits = pollLimits(options);
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, limits.stepRecords());
         settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, limits.bytes());
-        settings.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int) HeapShare.FETCH_OF_A_PARTITION.bytes());
+        settings.putIfAbsent(
+                ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int) HeapShare.FETCH_OF_A_PARTITION.bytes());
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         if (isBounded) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);

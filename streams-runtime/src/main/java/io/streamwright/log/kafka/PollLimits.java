@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.bytes.HeapShare;
 import com.google.common.primitives.Longs;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.ReaderOptions;
 import java.util.OptionalInt;
 
@@ -41,7 +41,8 @@ record PollLimits(int records, int bytes, int stepRecords, long stepBytes) {
         int records = options.purpose() == ReaderOptions.Purpose.INPUT
                 ? Math.min(options.maxPollRecords(), INPUT_RECORDS)
                 : options.maxPollRecords();
-        long stepBytes = HeapShare.STEP_OF_A_POLL.of(heapBytes); long fitting = stepBytes / (canDrop ? LARGE_RECORD_BYTES : HUGE_RECORD_BYTES);
+        long stepBytes = HeapShare.STEP_OF_A_POLL.of(heapBytes);
+        long fitting = stepBytes / (canDrop ? LARGE_RECORD_BYTES : HUGE_RECORD_BYTES);
         int stepRecords = (int) Longs.constrainToRange(fitting, MIN_STEP_RECORDS, MAX_STEP_RECORDS);
         return new PollLimits(
                 configuredRecords.orElse(records),

@@ -1,10 +1,11 @@
 package io.streamwright.task.input;
 
-import java.util.Optional;
-import io.streamwright.loop.Clock;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import java.util.function.Consumer;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.loop.Clock;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+
 /**
  * Reports the first {@link OffsetGap} of each batch that a task reads from one partition while it is behind. It does no work for each record.
  *
@@ -34,7 +35,9 @@ public final class GapFinder {
         }
         if (hasGap(batch, fromOffset)) {
             int before = countBeforeGap(batch, fromOffset);
-            long previousMs = before == 0 ? partitionTime : batch.records().get(before - 1).timestamp();
+            long previousMs = before == 0
+                    ? partitionTime
+                    : batch.records().get(before - 1).timestamp();
             report(new OffsetGap(batch.partition(), fromOffset + before, ageAfter(previousMs), Optional.empty()));
         }
         noteEnd(isLast);

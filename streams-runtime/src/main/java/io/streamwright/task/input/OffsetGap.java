@@ -2,6 +2,7 @@ package io.streamwright.task.input;
 
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+
 /**
  * An offset of an input at which a task has found no record. Transactions leave such gaps, and so does compaction.
  *

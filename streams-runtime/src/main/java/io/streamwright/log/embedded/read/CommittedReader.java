@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded.read;
 
-import io.streamwright.bytes.HeapShare;
 import com.google.common.collect.Maps;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.InterruptException;
 public final class CommittedReader implements LogReader {
     private static final long MAX_POLL_BYTES = HeapShare.POLL.bytes();
 
-private final PublishedTopics topics;
+    private final PublishedTopics topics;
     private final LogStorage storage;
     private final ReaderOptions options;
     private final Clock clock;
@@ -140,8 +140,8 @@ private final PublishedTopics topics;
 
     private List<FetchedRecords> fetch() {
         List<FetchedRecords> fetched = new ArrayList<>();
-        FetchBudget budget = new FetchBudget(
-                options.maxPollRecords(), Math.min(options.maxPollBytes(), MAX_POLL_BYTES));
+        FetchBudget budget =
+                new FetchBudget(options.maxPollRecords(), Math.min(options.maxPollBytes(), MAX_POLL_BYTES));
         int size = turn.size();
         int visited = 0;
         while (visited < size && !budget.isSpent()) {
