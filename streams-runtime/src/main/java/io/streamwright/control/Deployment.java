@@ -107,6 +107,10 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return with(List.of(new Entry.Removal(RecordedFill.NAME)));
     }
 
+    public Deployment withoutGaps() {
+        return with(List.of(new Entry.Removal(StateGaps.NAME)));
+    }
+
     public Deployment withOutputs(Map<String, TableOutput> outputs) {
         return with(List.of(new Entry.Outputs(outputs)));
     }

@@ -300,7 +300,9 @@ final class RestoredOutputs implements AutoCloseable {
 
     /** Adds the outputs and their corrections to the restored deployment record. An output that is not written has lost its orphaned store. */
     Deployment addTo(Deployment restored) {
-        return before.outputs()
+        return plan.shadow
+                .outputsOfOriginal()
+                .or(before::outputs)
                 .map(all -> restored.withOutputs(
                         Maps.transformValues(all, output -> output.isWritten() ? output : output.with(false, true))))
                 .orElse(restored)

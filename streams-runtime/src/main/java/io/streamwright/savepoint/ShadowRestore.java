@@ -7,8 +7,10 @@ import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
@@ -134,6 +136,25 @@ final class ShadowRestore {
         ShadowRecord.ofRestore(manifest.applicationId(), ends)
                 .appendTo(writer, names, Clock.system().nowMs());
         StoppedApplication.commit(writer);
+    }
+
+    /**
+     * Returns the original's outputs, which a shadow's copies continue. Its first start can then tell which of them its topology changes. Empty
+     * for any other restore, or if they are unknown.
+     */
+    Optional<Map<String, TableOutput>> outputsOfOriginal() {
+        if (!isShadow || names.equals(savedNames)) {
+            return Optional.empty();
+        }
+        return new DeploymentTopic(check.application().log(), savedNames.id())
+                .readIfAllowed()
+                .deployment()
+                .outputs()
+                .map(all -> {
+                    Map<String, TableOutput> renamed = new HashMap<>();
+                    all.forEach((name, output) -> renamed.put(copies.getOrDefault(name, name), output));
+                    return renamed;
+                });
     }
 
     boolean isShadow() {

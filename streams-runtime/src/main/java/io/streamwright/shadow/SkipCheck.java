@@ -113,8 +113,9 @@ final class SkipCheck {
         }
         int skipped = Multisets.difference(own.missing(), theirs.missing()).size();
         if (skipped > 0) {
-            ask("the shadow has skipped " + skipped + " records that " + original.id()
-                    + " has processed. Replay its dead letters first, with its own settings");
+            ask(
+                    "the shadow has skipped " + skipped + " records for which " + original.id()
+                            + " has no waiting dead letter. Unless it has skipped them too and those have expired, replay the shadow's dead letters first, with its own settings");
         }
     }
 

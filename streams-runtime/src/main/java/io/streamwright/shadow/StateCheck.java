@@ -5,10 +5,12 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateGaps;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +34,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 ": it began behind them without a savepoint, or retention or compaction had removed them. Start it from a new savepoint");
         ask(
                 check,
-                Sets.union(StateGaps.in(own.stores(), record.original()).all(), unrecordedGaps()),
+                Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
                 "the shadow may lack earlier records in ",
                 ": these began empty after their input did, or a deployment has warned about them. Give them the names that they have in the original and restore a new savepoint, or reset the shadow to the beginning of its inputs");
         ask(
@@ -40,6 +42,11 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),
                 "the shadow lacks the original's edits and erasures in ",
                 ". Start it from a new savepoint");
+        ask(
+                check,
+                globalsBeforeStores(),
+                "the shadow has computed its stores without the former rows of the global tables on ",
+                ". Start it from a savepoint");
     }
 
     private static void ask(Preflight check, Set<String> names, String before, String after) {
@@ -67,6 +74,16 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         .filter(InputLoss::isLikely)
                         .map(InputLoss::topic)
                         .collect(Collectors.toSet()));
+    }
+
+    /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */
+    private Set<String> globalsBeforeStores() {
+        boolean hasReprocessed = !record.beginning().hasState()
+                && InputReaders.in(own.stores(), Map.of()).uses().containsValue(InputUse.RECORDS);
+        return own.topics()
+                .filter(any -> hasReprocessed)
+                .map(RecordedTopics::globals)
+                .orElse(Set.of());
     }
 
     /** If an earlier release has started the shadow, only the original's stores can have been in its savepoint. */

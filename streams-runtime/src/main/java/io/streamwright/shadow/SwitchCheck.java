@@ -1,7 +1,9 @@
 package io.streamwright.shadow;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Inventory;
@@ -19,12 +21,15 @@ import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,6 +49,7 @@ final class SwitchCheck {
     private final ShadowTopics names;
     private final Preflight check;
     private final Set<String> outputs;
+    private final Set<String> namedAsNew = new HashSet<>();
 
     SwitchCheck(Party original, Party shadow, ShadowRecord record, SwitchOptions options) {
         this.original = original;
@@ -156,14 +162,7 @@ final class SwitchCheck {
 
     private List<String> warnings(Deployment recorded, Deployment own) {
         Optional<RecordedTopics> ofOriginal = recorded.topics();
-        List<String> lines = new ArrayList<>();
-        for (String output : Sets.difference(outputs, tables)) {
-            if (shadow.isUnwritten(output) && !shadow.isUnwritten(names.copyOf(output))) {
-                lines.add("output " + output
-                        + " is empty, and the results so far stay in its copy. If it is a table, use --correct "
-                        + output);
-            }
-        }
+        List<String> lines = new ArrayList<>(warningsOfNewOutputs());
         ofOriginal
                 .map(topics -> Sets.difference(declared(topics.outputs()), outputs))
                 .filter(dropped -> !dropped.isEmpty())
@@ -178,6 +177,19 @@ final class SwitchCheck {
                 .ifPresent(topic -> lines.add("the dead letters of " + original.id() + " in " + topic
                         + " cannot be replayed once it is retired (docs/shadows.md)"));
         return Lists.transform(lines, line -> "WARNING: " + line);
+    }
+
+    /** Names each output once. A copy can get its first records during the switch. */
+    private List<String> warningsOfNewOutputs() {
+        List<String> lines = new ArrayList<>();
+        for (String output : Sets.difference(outputs, tables)) {
+            if (shadow.isUnwritten(output) && !shadow.isUnwritten(names.copyOf(output)) && namedAsNew.add(output)) {
+                lines.add("output " + output
+                        + " is empty, and the results so far stay in its copy. If it is a table, use --correct "
+                        + output);
+            }
+        }
+        return lines;
     }
 
     /** Checks what the tasks have reported in the cut. */
@@ -201,6 +213,17 @@ final class SwitchCheck {
                         + ", because the original was rewound. Try again when that has caught up");
             }
         });
+        MapDifference<Long, String> processors =
+                Maps.difference(inputsByUserStores(original), inputsByUserStores(shadow));
+        Set<String> changed = Sets.newTreeSet(Iterables.concat(
+                processors.entriesOnlyOnLeft().values(),
+                processors.entriesOnlyOnRight().values()));
+        if (!changed.isEmpty()) {
+            ask(
+                    "other-windows",
+                    "the processors behind " + changed
+                            + " have other stores in the two versions, and may hold records back in them. If their results around the switch may be missing or repeated");
+        }
         if (!unreported.isEmpty()) {
             ask(
                     "other-windows",
@@ -215,6 +238,16 @@ final class SwitchCheck {
         check.conclude();
     }
 
+    private static Map<Long, String> inputsByUserStores(Party party) {
+        Map<Long, String> inputs = new HashMap<>();
+        party.drain()
+                .offsets()
+                .forEach((input, offset) -> inputs.put(
+                        CommittedTime.decode(offset.metadata()).saved().get(OperatorTime.USER_STORES), input.topic()));
+        inputs.remove(SavedTimes.NONE);
+        return inputs;
+    }
+
     /** Checks what both sides have written up to the cut, and returns the lines to report. */
     List<String> whenAligned() {
         Set<String> uncorrected = Sets.difference(outputs, tables);
@@ -227,7 +260,8 @@ final class SwitchCheck {
                         check)
                 .compare(uncorrected);
         check.conclude();
-        return lines;
+        return Stream.concat(lines.stream(), warningsOfNewOutputs().stream().map(line -> "WARNING: " + line))
+                .toList();
     }
 
     private void askAboutInputs(Set<String> ofOriginal, Set<String> ofShadow) {

@@ -12,6 +12,7 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.control.TableOutput;
 import io.streamwright.loop.Causes;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
@@ -244,8 +245,21 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         Deployment recorded = shadow.readImage().deployment();
         List<Entry> entries = new ArrayList<>(List.of(new Entry.Live()));
         recorded.topics()
-                .map(topics -> recorded.withTopics(topics.live(new ShadowTopics(shadow.id()))))
+                .map(topics -> withDroppedOutputs(recorded.withoutGaps())
+                        .withTopics(topics.live(new ShadowTopics(shadow.id()))))
                 .ifPresent(live -> entries.addAll(recorded.changesTo(live)));
         shadow.instances.commit(entries);
+    }
+
+    /** An output that only the original has written keeps its rows, which matters if a later version writes it again. */
+    private Deployment withDroppedOutputs(Deployment own) {
+        Map<String, TableOutput> all = new HashMap<>(own.outputs().orElse(Map.of()));
+        original.readImage()
+                .deployment()
+                .outputs()
+                .orElse(Map.of())
+                .forEach((name, output) ->
+                        all.merge(name, output.with(false, true), (ours, theirs) -> ours.isWritten() ? ours : theirs));
+        return all.isEmpty() ? own : own.withOutputs(all);
     }
 }

@@ -5,6 +5,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -21,7 +23,7 @@ import org.apache.kafka.common.acl.AclOperation;
  *
  * <p><b>Rule: an output needs no question if it is corrected from a whole copy, if it agrees with a whole copy, or if the original has kept it
  * up to date through the same table operators.</b> In the last case only user code can make rows differ, which may be as harmless as a sum of
- * doubles in another order. That gets a warning.
+ * doubles in another order. That gets a warning, unless keys would stay for good.
  *
  * @param theirs the original's deployment record
  * @param own the shadow's
@@ -63,19 +65,25 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
             Optional<String> gap = gapInCopy(output);
             Optional<String> doubt = doubtAbout(output);
             long records = recordsToCompare(output);
+            // A copy that lacks the earlier rows cannot dispel a doubt.
+            boolean canTell = doubt.isEmpty() || !record.beginning().skipsInput();
             if (gap.isPresent()) {
                 ask(
                         output,
                         gap.get()
                                 + ". Reset the shadow to the beginning of its inputs, or write the table to a new topic");
-            } else if (records <= left && isReadable(output)) {
+            } else if (canTell && records <= left && isComparable(output)) {
                 left -= records;
                 TableCorrection.Differences rows = new TableCorrection(shadow, record.beginning(), output).count();
                 if (rows.exist()) {
-                    doubt.ifPresentOrElse(
-                            cause -> ask(output, cause + ", and there are " + rows + ". Name it with --correct"),
-                            () -> lines.add("WARNING: "
-                                    + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows)));
+                    doubt.or(() -> Optional.of("no update will remove the keys that the shadow lacks")
+                                    .filter(any -> rows.surplus() > 0))
+                            .ifPresentOrElse(
+                                    cause ->
+                                            ask(output, cause + ", and there are " + rows + ". Name it with --correct"),
+                                    () -> lines.add("WARNING: "
+                                            + TableOutput.warning(
+                                                    output, "it differs from the shadow's copy, with " + rows)));
                 }
             } else {
                 doubt.ifPresentOrElse(
@@ -92,7 +100,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     private Optional<String> gapInCopy(String output) {
         return described(own, output).flatMap(table -> {
             if (table.isOutdated()) {
-                return Optional.of("a deployment of the shadow has left rows out of its copy");
+                return Optional.of("a deployment has changed its rows without writing them");
             }
             Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
             if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
@@ -100,26 +108,38 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
             }
             return record.beginning().skipsInput() && hasOtherOperators(output)
                     ? Optional.of(
-                            "the shadow has other table operators, which the rows from before its beginning may not have passed")
+                            "the shadow has other operators or windows, which the rows from before its beginning may not have passed")
                     : Optional.empty();
         });
     }
 
     private Optional<String> doubtAbout(String output) {
         if (theirs.corrections().outputs().contains(output)) {
-            return Optional.of("the original has not finished correcting it after a restore or rebuild");
+            return Optional.of(
+                    "the original has not finished correcting it after a restore or rebuild, which it does once it has caught up");
+        }
+        if (described(theirs, output).filter(TableOutput::isOutdated).isPresent()) {
+            return Optional.of("a deployment of the original has left it outdated");
         }
         return hasOtherOperators(output)
-                ? Optional.of("the two versions compute it with different table operators")
+                ? Optional.of("the two versions compute it with different operators, windows or key serializers")
                 : Optional.empty();
     }
 
     private boolean hasOtherOperators(String output) {
         return theirs.outputs().isPresent()
                 && !shadow.isUnwritten(output)
-                && !described(theirs, output)
-                        .map(TableOutput::operators)
-                        .equals(described(own, output).map(TableOutput::operators));
+                && !wayTo(output, theirs).equals(wayTo(output, own));
+    }
+
+    private Optional<List<Object>> wayTo(String output, Deployment side) {
+        Set<String> windows = side.stores().values().stream()
+                .filter(store -> store.isOfWindowedAggregation()
+                        && !store.isOrphaned()
+                        && store.outputs().contains(output))
+                .map(StoreRecord::shape)
+                .collect(Collectors.toSet());
+        return described(side, output).map(table -> List.of(table.operators(), table.keyFormat(), windows));
     }
 
     /** An output that the topology reads is recorded under the name of its copy. */
@@ -142,10 +162,14 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .sum();
     }
 
-    private boolean isReadable(String output) {
+    /** If several branches write an output, their order decides the last value of a key. */
+    private boolean isComparable(String output) {
         var access = new Preflight(shadow.application, Set.of(), SwitchException::new);
         access.need(output, AclOperation.READ);
-        return access.missingAcls().isEmpty();
+        return access.missingAcls().isEmpty()
+                && !described(own, output)
+                        .flatMap(TableOutput::obstacle)
+                        .equals(Optional.of(TableOutput.Obstacle.SHARED));
     }
 
     private void ask(String output, String cause) {

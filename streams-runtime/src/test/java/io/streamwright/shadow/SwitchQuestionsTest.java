@@ -32,6 +32,7 @@ import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
 import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
@@ -208,6 +209,73 @@ final class SwitchQuestionsTest {
     }
 
     @Test
+    void bothAddAFilterAfterTheSavepoint_asks() {
+        Consumer<StreamsBuilder> filtered = builder -> sumsOf(builder.stream("in"))
+                .filter((key, sum) -> sum < 100)
+                .toStream()
+                .to("out");
+        startOriginal(sums(in -> in), 111);
+        restore(save());
+        original.stop(false);
+        original.deploy(build(filtered));
+        startShadow(filtered);
+
+        assertAsks("uncorrected", "without writing them");
+    }
+
+    @Test
+    void processorWithAStoreIsRemoved_asks() {
+        startOriginal(
+                builder -> builder
+                        .addStateStore(Stores.keyValueStoreBuilder(
+                                Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.Long()))
+                        .stream("in")
+                        .process(
+                                () -> new ContextualProcessor<Object, Object, Object, Object>() {
+                                    @Override
+                                    public void process(Record<Object, Object> record) {}
+                                },
+                                "held")
+                        .to("out"),
+                1);
+        startShadow(builder -> builder.stream("in").to("out"));
+
+        assertAsks("other-windows", "have other stores");
+    }
+
+    @Test
+    void inputExpiresWhileTheShadowIsStopped_asks() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        shadow.stop(false);
+        write(100);
+        original.committedOffsets()
+                .forEach((input, read) -> original.cluster().partition(input).deleteBefore(read.offset()));
+        startShadow(sums(in -> in));
+
+        assertThatThrownBy(tool()::plan).hasMessageContaining("may lack records of [in]");
+    }
+
+    @Test
+    void sumOfAGlobalJoinIsComputedAgain_asks() {
+        Consumer<StreamsBuilder> code = builder -> sums(in -> in.leftJoin(
+                        builder.<String, Long>globalTable("other"), (key, value) -> key, (value, rate) -> value))
+                .accept(builder);
+        startOriginal(code, 1);
+        startShadow(code);
+
+        assertAsks("partial-state", "global tables on [other]");
+    }
+
+    @Test
+    void filterOfTheStreamDropsAKey_asks() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in.filter((key, value) -> false)));
+
+        assertAsks("uncorrected", "1 keys to delete");
+    }
+
+    @Test
     void onlyUserCodeGivesOtherRows_warns() {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in.mapValues(value -> 2 * value)));
@@ -304,6 +372,7 @@ final class SwitchQuestionsTest {
 
     private void startOriginal(Consumer<StreamsBuilder> code, long... values) {
         var settings = new Properties();
+        settings.put("consumer.auto.offset.reset", "earliest");
         settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "dead");
         settings.put(
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,

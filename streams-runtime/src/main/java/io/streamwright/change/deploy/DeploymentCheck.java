@@ -417,11 +417,10 @@ public final class DeploymentCheck {
         if (InputReaders.areOfEarlierRelease(before)) {
             after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(clock.nowMs()));
         }
-        String original = config.getString(StreamsConfig.SHADOW_OF_CONFIG);
-        if (original != null && !image.isLive()) {
+        if (ShadowTopics.of(config).isPresent() && !image.isLive()) {
             new GapCheck(fillCheck, after, missingChangelogs, fill, report)
-                    .against(original)
-                    .addTo(after, original);
+                    .find()
+                    .addTo(after);
         }
         Deployment described = recorded.withStores(after);
         Deployment next = planned.map(described::withFill).orElse(described);

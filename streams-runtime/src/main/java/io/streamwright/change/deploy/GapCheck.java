@@ -29,8 +29,8 @@ record GapCheck(
         Set<String> missingChangelogs,
         Fill fill,
         DeploymentReport report) {
-    StateGaps against(String original) {
-        StateGaps former = StateGaps.in(facts.before(), original);
+    StateGaps find() {
+        StateGaps former = StateGaps.in(facts.before());
         Set<String> stores = facts.topology().stores().keySet();
         Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), report.impaired())));
         var flow = new Flow(facts.topology());

@@ -7,6 +7,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogClient;
@@ -158,7 +159,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param hasState whether it began with a savepoint
      * @param exactOutputs those whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
-     * @param partialInputs those that may have lacked records for its stores at that time; empty in the records of earlier releases
+     * @param partialInputs those that may have lacked records for its stores at that or a later start; empty in the records of earlier releases
      */
     public record Beginning(
             String rewind,
@@ -170,6 +171,18 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
         public Beginning {
             exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);
+        }
+
+        Beginning lacking(Set<String> inputs) {
+            return inputs.isEmpty()
+                    ? this
+                    : new Beginning(
+                            rewind,
+                            skipsInput,
+                            hasState,
+                            exactOutputs,
+                            endOffsets,
+                            Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))));
         }
 
         /** Returns the offset of an output from which the shadow must have each result too. */

@@ -172,6 +172,7 @@ public final class ShadowStart {
                 original,
                 before.map(ShadowRecord::beginning)
                         .filter(known -> known.rewind().equals(rewind))
+                        .map(known -> known.lacking(partialInputs(layout, offsets)))
                         .orElseGet(() -> begin(rewind, layout, offsets, before, ofOriginal)),
                 inputs,
                 Sets.difference(Set.copyOf(Collections2.transform(offsets.keySet(), TopicPartition::topic)), inputs));
@@ -244,16 +245,14 @@ public final class ShadowStart {
                 areOfTasks(offsets),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
-                Optional.of(partialInputs(
-                        layout,
-                        Maps.toMap(
-                                starts.keySet(),
-                                input -> offsets.getOrDefault(input, new OffsetAndMetadata(0))
-                                        .offset()))));
+                Optional.of(partialInputs(layout, offsets)));
     }
 
     /** By the time of a switch, the inputs no longer show what the shadow has found in them. A restore has checked its rows. */
-    private Set<String> partialInputs(TaskLayout layout, Map<TopicPartition, Long> offsets) {
+    private Set<String> partialInputs(TaskLayout layout, Map<TopicPartition, OffsetAndMetadata> committed) {
+        Map<TopicPartition, Long> offsets = Maps.toMap(
+                partitionsOf(sharedInputs(layout)),
+                input -> committed.getOrDefault(input, new OffsetAndMetadata(0)).offset());
         Set<String> partial = new TreeSet<>();
         for (InputLoss loss : RetainedInput.losses(
                 log, offsets, InputReaders.of(topology, layout, names.id()), RetainedInput.State.EMPTY)) {
