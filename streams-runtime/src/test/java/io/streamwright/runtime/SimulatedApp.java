@@ -106,7 +106,9 @@ public final class SimulatedApp implements AutoCloseable {
         Map<String, Object> settings = new HashMap<>(side.program.config().originals());
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
         settings.putAll(changed);
-        return new SimulatedApp(topology, settings, side.directory.resolve(id), turns, id + "-");
+        var added = new SimulatedApp(topology, settings, side.directory.resolve(id), turns, id + "-");
+        added.wrapTools(ofTools);
+        return added;
     }
 
     /** Lets this object stand for another application on its cluster, and the other object for this one, as after a switch. */

@@ -27,7 +27,13 @@ enum Action {
     RESCALE(Feature.RESCALES, 2),
     DRAIN(Feature.DRAINS, 2),
     /** The inputs are compacted, and records and tombstones expire. */
-    CLEAN(Feature.CLEANING, 3);
+    CLEAN(Feature.CLEANING, 3),
+    /** A shadow starts, from the beginning or from a savepoint. If there is one, it gets another version. */
+    SHADOW(Feature.SWITCHES, 2),
+    COMPARE(Feature.SWITCHES, 2),
+    SWITCH(Feature.SWITCHES, 4),
+    /** A retired application is cleared up, or else the shadow is given up. */
+    CLEAR_UP(Feature.SWITCHES, 1);
 
     private final Feature feature;
     private final int weight;
@@ -39,7 +45,10 @@ enum Action {
 
     /** Draws one of a seed's actions. The choice stays the same if another action is switched off. */
     static Action draw(Choices choices, String step, Predicate<Action> isPossible) {
+        boolean isOfSwitches =
+                choices.has(Feature.SWITCHES) && choices.dice("side of " + step).oneIn(2);
         List<Action> lots = Stream.of(values())
+                .filter(action -> action.isOfSwitches() == isOfSwitches)
                 .flatMap(action -> Collections.nCopies(action.weight, action).stream())
                 .toList();
         Dice dice = choices.dice("action of " + step);
@@ -47,5 +56,9 @@ enum Action {
                 .filter(action -> choices.has(action.feature) && isPossible.test(action))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    boolean isOfSwitches() {
+        return feature == Feature.SWITCHES;
     }
 }

@@ -76,6 +76,9 @@ interface Application extends AutoCloseable {
     /** Stops the producers and the instances as the manual says, runs the command, and returns whether it was done. */
     boolean rescale(Step step, Predicate<Rescaling> command);
 
+    /** Adds a shadow that is not started, and that will begin with the present state or without any. */
+    Successor addShadow(String id, boolean fromSavepoint);
+
     // ---- results
 
     /** Takes a warning, a line of a command's report, or an accepted question. */

@@ -1,6 +1,7 @@
 package io.streamwright.testing.oracle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -98,8 +100,11 @@ final class BaseTables {
         app = simulated;
         timeMs = app.cluster().timeline().nowMs();
         app.createTopic(WRITES, 1);
-        createIfMissing(
-                STREAM, choices.has(Feature.CLEANING) && choices.dice("policy").oneIn(3));
+        createIfMissing(STREAM, hasCompactedStream());
+    }
+
+    boolean hasCompactedStream() {
+        return choices.has(Feature.CLEANING) && choices.dice("policy").oneIn(3);
     }
 
     /** Creates a table's topic. That of a versioned table must keep its history. */
@@ -240,6 +245,24 @@ final class BaseTables {
             edits = new ArrayList<>(savedEdits);
             missed = new HashMap<>(savedMissed);
             writes.run();
+        };
+    }
+
+    /**
+     * Returns the action that moves the model to a shadow which begins now. An aggregation that its savepoint lacks must have all records, and no
+     * edit of the original may be lost.
+     */
+    Consumer<Version> forShadow(boolean fromSavepoint) {
+        List<Edit> ownEdits = fromSavepoint ? List.copyOf(edits) : List.of();
+        Map<String, Set<Long>> ownMissed = fromSavepoint ? Map.copyOf(missed) : Map.of();
+        return version -> {
+            assertThat(ownEdits.containsAll(
+                            edits.stream().filter(edit -> edit.difference != 0).toList()))
+                    .as("the successor has the edits %s", edits)
+                    .isTrue();
+            edits = new ArrayList<>(ownEdits);
+            missed = new HashMap<>(ownMissed);
+            version.views().stream().filter(this::startsEmpty).forEach(view -> missed.put(view.name(), Set.of()));
         };
     }
 

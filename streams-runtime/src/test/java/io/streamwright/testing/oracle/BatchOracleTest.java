@@ -73,12 +73,12 @@ final class BatchOracleTest {
     @Tag("slow")
     @LongRuns.Only
     void switches_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        requireSituations(Situation.ofSwitches(), Feature.SWITCH, directory);
+        requireSituations(Situation.ofSwitches(), directory);
     }
 
-    private static void requireSituations(Set<Situation> missing, Feature scenario, Path directory) throws IOException {
+    private static void requireSituations(Set<Situation> missing, Path directory) throws IOException {
         for (long seed = 0; seed < 300 && !missing.isEmpty(); seed++) {
-            var choices = new Choices(seed, Feature.parse("all," + scenario), any -> true);
+            var choices = new Choices(seed, Feature.parse("all,LIFETIME,SWITCHES"), any -> true);
             var tally = new Tally();
             assertThat(Trial.run(choices, directory, UnaryOperator.identity(), tally))
                     .isEmpty();
@@ -88,7 +88,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfSwitches() {
-        return QuickShare.seeds(3, 1_000);
+        return LongRuns.seedsOr(LongStream.of(0, 1, 2));
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -97,7 +97,7 @@ final class BatchOracleTest {
     @KafkaNames.OddSeeds
     void switchToAShadow_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
-        check(seed, ",SWITCH", directory);
+        check(seed, ",LIFETIME,SWITCHES", directory);
     }
 
     static LongStream seedsOfLifetimes() {
@@ -119,7 +119,7 @@ final class BatchOracleTest {
     void lifetimes_meetEveryPairOfActions(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
         var tally = new Tally();
         Set<Object> missing = Sets.union(
-                tally.missingPairs(),
+                Sets.filter(tally.missingPairs(), pair -> pair.stream().noneMatch(Action::isOfSwitches)),
                 Sets.difference(EnumSet.complementOf(Situation.ofSwitches()), tally.situations()));
         Set<Feature> actions = EnumSet.range(Feature.SKIPS, Feature.CLEANING);
         for (long seed = 0; seed < 1_000 && !missing.isEmpty(); seed++) {

@@ -53,7 +53,7 @@ final class Bystanders {
                 || choices.has(Feature.SHARED_CLUSTER)
                 || choices.has(Feature.BACKUPS)
                 || choices.has(Feature.DRAINS)
-                || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
+                || Switches.mayUseSavepoints(choices);
     }
 
     static void addTo(StreamsBuilder builder) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import io.streamwright.assign.Subscription;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
@@ -67,6 +68,12 @@ enum Defect {
     CLOCKS_NOT_ALIGNED,
     /** A switch resumes the shadow as it makes it live, and waits for no task. */
     RESUMED_BEFORE_ALL_ARE_LIVE,
+    /** A switch takes every processor for repeatable. */
+    SWITCH_OVERLOOKS_TIMING,
+    /** A switch overlooks the stores that began empty after their input did. */
+    SWITCH_OVERLOOKS_AN_EMPTY_STORE,
+    /** A switch overlooks what the inputs had lost before the shadow began. */
+    SWITCH_OVERLOOKS_LOST_INPUT,
     /** A replay appends a payment to its input. */
     REPLAY_INTO_THE_INPUT,
     /** A replay overlooks the later records of a row's key. */
@@ -101,13 +108,16 @@ enum Defect {
                 withWriters(log, writer -> Proxies.mapping(Writer.class, writer, "isReusable", any -> true));
             case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
             case NO_SECOND_READING -> repeatingFirstReadings(log);
-            case CLOCKS_NOT_ALIGNED -> Proxies.mapping(LogClient.class, log, "topics", Defect::hidingOperatorTimes);
+            case CLOCKS_NOT_ALIGNED -> SwitchDefects.plant(log, Defect::hidingOperatorTimes);
             case RESUMED_BEFORE_ALL_ARE_LIVE ->
                 Proxies.mapping(
                         LogClient.class,
                         log,
                         "openWriter",
                         (TransactionalWriter writer) -> resumingWhenLive(writer, log));
+            case SWITCH_OVERLOOKS_TIMING -> SwitchDefects.hidingTiming(log);
+            case SWITCH_OVERLOOKS_AN_EMPTY_STORE -> SwitchDefects.emptying(log, "note.stores");
+            case SWITCH_OVERLOOKS_LOST_INPUT -> SwitchDefects.emptying(log, "partial");
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->
                 Proxies.around(
@@ -164,7 +174,12 @@ enum Defect {
             if (method.equals("append")
                     && Arrays.equals(
                             (byte[]) arguments[3], new Entry.Live().value().getBytes(UTF_8))) {
-                new DeploymentTopic(log, SwitchedRun.SHADOW_ID).append(writer, List.of(new Entry.Resume()));
+                new DeploymentTopic(
+                                log,
+                                ((TopicPartition) arguments[0])
+                                        .topic()
+                                        .replace(Subscription.DEPLOYMENT_TOPIC_SUFFIX, ""))
+                        .append(writer, List.of(new Entry.Resume()));
                 hasResumed.set(true);
             }
             return result;

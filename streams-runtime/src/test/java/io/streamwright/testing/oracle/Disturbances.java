@@ -474,7 +474,7 @@ final class Disturbances {
         cluster.holdFetches(
                 partition -> partition.partition() == number
                         && !partition.topic().endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)
-                        && !partition.topic().equals(new ShadowTopics(SwitchedRun.SHADOW_ID).mark()),
+                        && !partition.topic().endsWith(new ShadowTopics("").mark()),
                 durationMs);
     }
 

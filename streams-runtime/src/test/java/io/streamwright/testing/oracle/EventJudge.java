@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
@@ -9,9 +10,12 @@ import io.streamwright.testing.TestRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Reads the output of a {@link StreamApplication} from its beginning, and compares it with the batch computation.
@@ -36,6 +40,9 @@ final class EventJudge {
     private long firstReplayOffset = Long.MAX_VALUE;
 
     private int restoredDeadLetters;
+
+    /** The offsets of the output at which a switch may have lost or repeated what depends on timing. */
+    private final NavigableSet<Long> seams = new TreeSet<>();
 
     EventJudge(RandomTopology generated, SimulatedRun run, Tally tally) {
         this.generated = generated;
@@ -77,6 +84,14 @@ final class EventJudge {
         };
     }
 
+    void acceptSeam(long offset) {
+        seams.add(offset);
+    }
+
+    boolean hasEverReplayed() {
+        return firstReplayOffset != Long.MAX_VALUE;
+    }
+
     /** Asks the running instances. */
     void checkNothingIsLate() {
         if (!hasReplayed) {
@@ -95,7 +110,8 @@ final class EventJudge {
             generated.failures().checkTotals(results());
         } else {
             checkNothingIsLate();
-            generated.compare(results(), any -> true);
+            generated.compareResults(results(), any -> true);
+            compareTimed();
             run.auditSinks();
             compareDeadLetters();
             if (app.id().equals(ApplicationIds.FIRST)) { // under another id, calls get other keys
@@ -105,6 +121,17 @@ final class EventJudge {
         compareSuperseded();
         generated.globals().ifPresent(globals -> globals.checkEnd(app));
         generated.registry().checkEnd();
+    }
+
+    private void compareTimed() {
+        output.current().stream()
+                .collect(Collectors.groupingBy(
+                        record -> seams.headSet(record.offset(), true).size()))
+                .values()
+                .forEach(part -> generated.checkProbes(Lists.transform(part, SimulatedApp::decode)));
+        if (seams.isEmpty()) {
+            generated.batches().ifPresent(batches -> batches.check(results()));
+        }
     }
 
     private void compareDeadLetters() {

@@ -12,10 +12,10 @@ enum Excuse {
     /** The user has accepted a command's question. */
     ACCEPTED_QUESTION("^the user accepts: (.*)"),
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
-    OUTPUT_NOT_FILLED("output (\\S+) is not filled"),
+    OUTPUT_NOT_FILLED("output (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
     /** It has no end, since it is about the later writes too. */
     UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
-    STORE_NOT_FILLED("store (\\S+) is not filled"),
+    STORE_NOT_FILLED("store (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
     PARTIAL_INPUT_WITHOUT_STORES("^input (\\S+) .*, so the outputs of its table may become wrong"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),

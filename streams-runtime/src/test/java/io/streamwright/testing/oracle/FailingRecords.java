@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -41,7 +42,7 @@ final class FailingRecords {
     private final List<Runnable> lastBranches = new ArrayList<>();
     private final List<String> deadLetters = new ArrayList<>();
     private final Map<String, List<Event>> totalsAfterReplay = new LinkedHashMap<>();
-    private boolean isFixed;
+    private AtomicBoolean isFixed = new AtomicBoolean();
 
     FailingRecords(Choices choices) {
         this.choices = choices;
@@ -57,7 +58,7 @@ final class FailingRecords {
     }
 
     private void failIf(boolean condition) {
-        if (condition && !isFixed) {
+        if (condition && !isFixed.get()) {
             throw new IllegalArgumentException("a planted failure");
         }
     }
@@ -119,7 +120,12 @@ final class FailingRecords {
     }
 
     void setFixed(boolean fixed) {
-        isFixed = fixed;
+        isFixed.set(fixed);
+    }
+
+    /** Lets this version be fixed together with another. */
+    void follow(FailingRecords other) {
+        isFixed = other.isFixed;
     }
 
     /** Keys have one letter, which a window may follow. A nonce may follow a value. */

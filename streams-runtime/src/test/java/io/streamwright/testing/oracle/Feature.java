@@ -102,8 +102,10 @@ enum Feature {
     PLAIN_DRIVER(4),
     /** Instead of all other runs, an application has a {@link Lifetime}. It is not among {@code all}. */
     LIFETIME(1),
-    /** Instead of all other runs, the topology has a {@link SwitchedRun}. It is not among {@code all}. */
-    SWITCH(1),
+    /** The lifetime also has the actions of {@link Switches}, and at least one switch. It is not among {@code all}. */
+    SWITCHES(1),
+/** The streams of a switch have {@link Batches}. */
+BATCHES(4),
 
     // ---- parts of a lifetime
 
@@ -190,7 +192,7 @@ enum Feature {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
-                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(LIFETIME, SWITCH)));
+                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(LIFETIME, SWITCHES)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

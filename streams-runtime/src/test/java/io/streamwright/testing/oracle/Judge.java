@@ -83,7 +83,9 @@ final class Judge {
     }
 
     /** Returns an action that takes the notices about the state back to the present ones. */
-    Runnable backUp() {
+    Runnable forShadow(boolean fromSavepoint) { return stores.forShadow(fromSavepoint); }
+
+Runnable backUp() {
         return stores.backUp();
     }
 

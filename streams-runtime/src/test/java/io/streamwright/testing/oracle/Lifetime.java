@@ -28,6 +28,7 @@ final class Lifetime implements AutoCloseable {
     private final Operators operators;
     private final Repairs repairs;
     private final LiveCommands commands;
+    private final Switches switches;
 
     private int commits;
     private int lastSlowCommit;
@@ -36,10 +37,10 @@ final class Lifetime implements AutoCloseable {
         this.savepoints = Files.createDirectories(directory.resolve("savepoints"));
         this.tally = tally;
         if (all.has(Feature.STREAMS)) {
-            choices = StreamApplication.supported(all);
+            choices = StreamApplication.supported(Switches.supported(all));
             application = new StreamApplication(choices, directory, history, tally);
         } else {
-            choices = TableApplication.supported(all);
+            choices = TableApplication.supported(Switches.supported(all));
             application = new TableApplication(choices, directory, history, tally);
         }
         app = application.app();
@@ -47,6 +48,7 @@ final class Lifetime implements AutoCloseable {
         repairs = new Repairs(choices, application, operators, savepoints);
         commands = new LiveCommands(
                 choices, app, application.disturbances(), application.bystanders(), savepoints, tally::meet);
+        switches = new Switches(choices, application, repairs, commands, tally);
         app.cluster().beforeEachCommit(transaction -> {
             if (++commits <= lastSlowCommit) {
                 app.instanceOf(transaction.client()).ifPresent(sender -> sender.stallWorker(SLOW_COMMIT_MS));
@@ -60,7 +62,15 @@ final class Lifetime implements AutoCloseable {
 
     void check() {
         tally.begin(choices.seed());
-        Warnings.ofAll(operators::hear, this::live);
+        Warnings.ofAll(
+                warning -> {
+                    if (switches.isOfShadow(warning)) {
+                        application.note("unheeded: " + warning);
+                    } else {
+                        operators.hear(warning);
+                    }
+                },
+                this::live);
     }
 
     private void live() {
@@ -71,16 +81,37 @@ final class Lifetime implements AutoCloseable {
         for (int number = 1; number <= steps; number++) {
             Step step = Step.of(number, choices);
             if (choices.takes(step.name())) {
-                Action action = Action.draw(choices, step.name(), this::isPossible);
-                application.note(step + ": " + action);
-                if (take(action, step)) {
-                    tally.took(action);
-                }
+                act(Action.draw(choices, step.name(), this::isPossible), step);
             }
+        }
+        if (choices.has(Feature.SWITCHES)) {
+            endWithASwitch(Step.of(++steps, choices));
         }
         application.checkEnd(repairs::replay);
         if (choices.has(Feature.GOING_BACK) && isPossible(Action.RESTORE)) {
             goBackOnceMore(Step.of(steps + 1, choices));
+        }
+    }
+
+    private void act(Action action, Step step) {
+        application.note(step + ": " + action);
+        if (action == Action.MOVE || action == Action.RESCALE) {
+            switches.giveUp(); // a shadow follows neither
+        }
+        if (take(action, step)) {
+            tally.took(action);
+        }
+    }
+
+    private void endWithASwitch(Step step) {
+        if (!switches.hasShadow() && !tally.hasTaken(Action.SWITCH)) {
+            act(Action.SHADOW, step);
+        }
+        if (switches.hasShadow()) {
+            act(Action.SWITCH, step);
+        }
+        if (switches.hasLeftovers() && step.dice().oneIn(2)) {
+            act(Action.CLEAR_UP, step);
         }
     }
 
@@ -90,6 +121,9 @@ final class Lifetime implements AutoCloseable {
                     case DEPLOY, SKIP, REPLAY, BACK_UP, DRAIN, CLEAN, RESET, RESCALE -> true;
                     case SAVE, EDIT -> application.hasState();
                     case RESTORE -> repairs.hasSavepoint();
+                    case SHADOW -> true;
+                    case COMPARE, SWITCH -> switches.hasShadow();
+                    case CLEAR_UP -> switches.hasLeftovers();
                     // A user who lacks an ACL could not finish it, and the former id is given up first.
                     case MOVE -> application.hasState() && !choices.has(Feature.ACLS);
                 };
@@ -100,7 +134,7 @@ final class Lifetime implements AutoCloseable {
         return switch (action) {
             case DEPLOY -> deploy(step);
             case SKIP -> skip(step);
-            case REPLAY -> application.replay(() -> repairs.replay(step));
+            case REPLAY -> application.replay(() -> replay(step));
             case SAVE -> save(step);
             case BACK_UP -> backUp(step);
             case RESTORE -> repair(step, () -> restore(step));
@@ -110,6 +144,10 @@ final class Lifetime implements AutoCloseable {
             case RESCALE -> application.rescale(step, rescaling -> repairs.rescale(step, rescaling));
             case DRAIN -> drain(step);
             case CLEAN -> clean(step);
+            case SHADOW -> shadow(step);
+            case COMPARE -> switches.compare(step);
+            case SWITCH -> switches.switchOver(step);
+            case CLEAR_UP -> switches.clearUp();
         };
     }
 
@@ -118,6 +156,17 @@ final class Lifetime implements AutoCloseable {
         boolean isDone = application.deploy(step, () -> durationMs.set(disturb(step)));
         produce(step, durationMs.get());
         return isDone;
+    }
+
+    private boolean shadow(Step step) {
+        switches.startShadow(step);
+        run(step);
+        return true;
+    }
+
+    private boolean replay(Step step) {
+        switches.replay(step);
+        return repairs.replay(step);
     }
 
     private boolean skip(Step step) {
@@ -223,7 +272,8 @@ final class Lifetime implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (application) {
+        try (application;
+                switches) {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }

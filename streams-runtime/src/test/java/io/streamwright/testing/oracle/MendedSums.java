@@ -32,11 +32,14 @@ final class MendedSums {
     private static final int PARTITIONS = 2;
     private static final int WINDOW_MS = 5;
 
+    final boolean hasBug;
+
     private final Draft draft;
     private final Map<String, Map<RowKey, Long>> expected = new HashMap<>();
 
     MendedSums(Draft draft, RandomStreams.Node from, boolean hasBug) {
         this.draft = draft;
+        this.hasBug = hasBug;
         draft.note("sums and final windows of " + from.name() + ", bug=" + hasBug);
         KGroupedStream<String, Long> grouped = from.stream()
                 .map((key, value) -> hasBug && !Workload.isTick(key) ? spoil(key, value) : KeyValue.pair(key, value))

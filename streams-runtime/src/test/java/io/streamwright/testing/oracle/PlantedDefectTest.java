@@ -37,7 +37,7 @@ final class PlantedDefectTest {
     record Case(Defect defect, String property, String needs, long seed) {
         Set<Feature> allowed() {
             Set<Feature> needed = Feature.parse(needs);
-            if (needed.contains(Feature.STREAMS)) {
+            if (!always().isEmpty()) {
                 return needed;
             }
             return needed.contains(Feature.LIFETIME)
@@ -46,7 +46,8 @@ final class PlantedDefectTest {
         }
 
         Set<Feature> always() {
-            return Feature.parse(needs.contains(Feature.STREAMS.name()) ? needs : "");
+            return Feature.parse(
+                    needs.contains(Feature.STREAMS.name()) || needs.contains(Feature.SWITCHES.name()) ? needs : "");
         }
 
         @Override
@@ -71,8 +72,15 @@ final class PlantedDefectTest {
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
                 new Case(
                         Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 19),
-                new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
-                new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
+                new Case(Defect.CLOCKS_NOT_ALIGNED, Lifetime.RESULTS, "LIFETIME,STREAMS,SWITCHES", 25),
+                new Case(
+                        Defect.RESUMED_BEFORE_ALL_ARE_LIVE,
+                        Judge.OUTPUTS,
+                        "LIFETIME,SWITCHES,SEVERAL_INSTANCES,REBALANCES",
+                        0),
+                new Case(Defect.SWITCH_OVERLOOKS_TIMING, Batches.ONCE, "LIFETIME,STREAMS,SWITCHES,BATCHES", 0),
+                new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 4),
+                new Case(Defect.SWITCH_OVERLOOKS_LOST_INPUT, Judge.OUTPUTS, "LIFETIME,SWITCHES,CLEANING", 18),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, REPLAYS, 11),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, REPLAYS, 60),
                 new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, REPLAYS, 60),

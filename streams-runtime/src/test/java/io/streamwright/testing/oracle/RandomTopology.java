@@ -14,6 +14,7 @@ import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.Lineage.Trait;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
@@ -34,6 +36,7 @@ final class RandomTopology {
     private static final int CHAIN_LENGTH = 3;
 
     private final Choices choices;
+    private final Map<Integer, Integer> filtersByLink;
     private final List<String> sources;
     private final Workload workload;
     private final Draft draft;
@@ -53,6 +56,8 @@ final class RandomTopology {
 
     /** Null unless a switch corrects tables. */
     private MendedSums sums;
+    /** Null in most seeds, and without a switch. */
+    private Batches batches;
 
     RandomTopology(Choices choices) {
         this(choices, failures -> new Registry(choices, failures), new Service(), false, Map.of());
@@ -65,6 +70,7 @@ final class RandomTopology {
             boolean isMended,
             Map<Integer, Integer> filtersByLink) {
         this.choices = choices;
+        this.filtersByLink = filtersByLink;
         sources = Stream.concat(Workload.STREAMS.stream(), Workload.TABLES.stream())
                 .filter(topic ->
                         topic.equals(Workload.STREAMS.get(0)) || (!choices.has(Feature.CHAIN) && choices.takes(topic)))
@@ -79,11 +85,20 @@ final class RandomTopology {
         if (choices.has(Feature.CHAIN)) {
             generateChain(filtersByLink);
         } else {
-            generate();
+            generate(filtersByLink.getOrDefault(0, 0));
         }
-        if (choices.has(Feature.SWITCH) && choices.dice("corrects").oneIn(2)) {
-            boolean hasBug = !isMended && !SwitchedRun.startsFromSavepoint(choices);
-            draft.step("mend", () -> sums = new MendedSums(draft, streams.pickRecent(), hasBug));
+        if (choices.has(Feature.SWITCHES) && !choices.has(Feature.CHAIN)) {
+            if (choices.dice("corrects").oneIn(2)) {
+                draft.step(
+                        "mend",
+                        () -> sums = new MendedSums(
+                                draft,
+                                streams.pickRecent(),
+                                !isMended && choices.dice("bug").oneIn(2)));
+            }
+            step(Feature.BATCHES, 
+                        Batches.NAME,
+                        () -> batches = new Batches(draft, streams.nodes().get(0)));
         }
         if (choices.has(Feature.ACCOUNTS)) {
             draft.always("accounts", () -> accounts = new Accounts(draft, settings));
@@ -125,7 +140,7 @@ final class RandomTopology {
         draft.write(streams.last().name(), streams.last().stream());
     }
 
-    private void generate() {
+    private void generate(int shiftOfNames) {
         Focus focus = choices.dice("focus").pick(List.of(Focus.values()));
         for (String topic : sources) {
             draft.always(topic, () -> {
@@ -135,6 +150,9 @@ final class RandomTopology {
                     tables.addSource(topic);
                 }
             });
+        }
+        for (int added = 0; added < shiftOfNames; added++) {
+            streams.source(sources.get(0)).foreach((key, value) -> {});
         }
         if (choices.has(Feature.WRONG_CLOCK) && workload.isSkewed()) {
             step(Feature.FLOOD, "flood", () -> streams.flood(streams.pickRecent()));
@@ -289,8 +307,30 @@ final class RandomTopology {
     }
 
     /** Returns the next version, whose {@link #sums} have no bug. It has the same registry, and a service of its own. */
-    RandomTopology mended() {
-        return new RandomTopology(choices, any -> registry(), new Service(), true, Map.of());
+    RandomTopology mended(Map<Integer, Integer> shifts) {
+        var next = new RandomTopology(choices, any -> registry(), new Service(), true, shifts);
+        next.failures().follow(failures());
+        return next;
+    }
+
+    /** Returns the further operators at each place, which shift the generated names. */
+    Map<Integer, Integer> shifts() {
+        return filtersByLink;
+    }
+
+    /** Returns whether it has an operator that docs/shadows.md names for the question about the wall clock. */
+    boolean dependsOnTiming() {
+        return Pattern.compile("punctuation|from a timer|wall-clock")
+                        .matcher(toString())
+                        .find()
+                || topology.blueprint().tables().all().stream()
+                        .filter(TableOperator::isBuffer)
+                        .flatMap(buffer -> topology.blueprint().tables().before(buffer).stream())
+                        .anyMatch(table -> table.kind() == TableOperator.Kind.JOIN);
+    }
+
+    Optional<Batches> batches() {
+        return Optional.ofNullable(batches);
     }
 
     Optional<MendedSums> sums() {
@@ -410,10 +450,11 @@ final class RandomTopology {
 
     /** Returns whether a key of the output is that of a table. */
     boolean isRow(String key) {
-        return Stream.concat(
-                        streams.nodes().stream().map(RandomStreams.Node::name),
-                        probes.stream().map(Probe::name))
-                .noneMatch(node -> key.startsWith(node + " "));
+        return !key.startsWith(Batches.NAME + " ")
+                && Stream.concat(
+                                streams.nodes().stream().map(RandomStreams.Node::name),
+                                probes.stream().map(Probe::name))
+                        .noneMatch(node -> key.startsWith(node + " "));
     }
 
     void checkProbes(List<TestRecord<String, Long>> output) {

@@ -53,8 +53,7 @@ final class Registry {
         Style drawn = choices.dice("ids").pick(List.of(Style.BY_TOPIC, Style.FIRST_ID, Style.IN_HEADER));
         // A shadow has serdes of its own. If they met another topic first, it would rightly refuse the keys of its
         // savepoint.
-        boolean getsOtherSerdes =
-                choices.has(Feature.CHAIN) || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
+        boolean getsOtherSerdes = choices.has(Feature.CHAIN) || Switches.mayUseSavepoints(choices);
         this.style = getsOtherSerdes && drawn == Style.FIRST_ID ? Style.BY_TOPIC : drawn;
     }
 

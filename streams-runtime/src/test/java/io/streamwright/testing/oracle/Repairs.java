@@ -21,9 +21,11 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.topology.ShadowTopics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -57,6 +59,11 @@ final class Repairs {
         return !savepoints.isEmpty();
     }
 
+    /** Those of a retired application lack its successor's history. */
+    void forgetSavepoints() {
+        savepoints.clear();
+    }
+
     void keep(Step step, LiveCommands.Backup backup) {
         savepoints.add(new Saved(step.name(), backup.savepoint(), backup.model(), true));
     }
@@ -84,6 +91,7 @@ final class Repairs {
     /** The former id is given up first, so it takes a savepoint of the present state. */
     boolean move(Step step) {
         save(step);
+        app.removeSetting(StreamsConfig.SHADOW_OF_CONFIG);
         app.rename(ApplicationIds.afterMove(step));
         if (!restore(step, Iterables.getLast(savepoints))) {
             throw new Violation(Operators.NOT_REFUSED, "a new savepoint is refused under another id");
@@ -210,6 +218,15 @@ final class Repairs {
         app.cluster().network().dropFaults();
         application.awaitTransactions();
         application.note("replayed: " + deadLetters(app.logOfTools()).replay(any -> true));
+        String copy = new ShadowTopics(app.id()).copyOf(FailingRecords.TOPIC);
+        if (app.cluster().topics().names().contains(copy)) { // it has those from before a switch
+            Map<String, Object> settings = app.settingsOfTools();
+            settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, copy);
+            application.note("replayed from the copy: "
+                    + DeadLetterQueue.of(settings, app.logOfTools())
+                            .withWarnings(operators::hear)
+                            .replay(any -> true));
+        }
         return true;
     }
 

@@ -13,12 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -77,7 +75,7 @@ final class SimulatedRun implements AutoCloseable {
         idleMs = dice.pick(generated.needsLiveSources() ? whileLive : List.of(0, 1_000));
         boolean hasManySteps = choices.has(Feature.FLOOD)
                 || choices.has(Feature.SERVICE_CALLS)
-                || ((choices.has(Feature.LIFETIME) || choices.has(Feature.SWITCH)) && generated.needsLiveSources());
+                || (choices.has(Feature.LIFETIME) && generated.needsLiveSources());
         int commitMs = Math.max(hasManySteps ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
         Properties settings = Disturbances.settings(choices);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, String.valueOf(idleMs));
@@ -142,35 +140,9 @@ final class SimulatedRun implements AutoCloseable {
         return new Disturbances(choices, other, exposure, bystanders, idleMs);
     }
 
-    /** Repeats a start or a command for as long as it meets an unavailable partition. */
-    void repeatDuringOutages(Runnable action) {
-        while (true) {
-            app.runUntil("all partitions are available", app.cluster()::isAvailable);
-            try {
-                action.run();
-                return;
-            } catch (KafkaException failure) {
-                if (app.cluster().isAvailable()) {
-                    throw failure;
-                }
-                note(failure);
-            }
-        }
-    }
-
-    /** Keeps the last records of the workload until {@link #releaseInput}. Heartbeats go on. */
-    void reserveInput(int records) {
-        reserved = records;
-    }
-
     void releaseInput(int records) {
         reserved = Math.max(0, reserved - records);
         writeDueRecords();
-    }
-
-    LiveCommands liveCommands(Path directory, Consumer<Situation> met) {
-        exposure.ofDelay(Integer.MAX_VALUE);
-        return new LiveCommands(choices, app, disturbances, bystanders, directory, met);
     }
 
     /** Begins the input of a {@link Lifetime}, in which all records are reserved. Its ticks may be those of any of some workloads. */
@@ -221,15 +193,12 @@ final class SimulatedRun implements AutoCloseable {
     }
 
     void awaitCommit() {
-        awaitCommit(app);
-    }
 
-    void awaitCommit(SimulatedApp reader) {
         Map<TopicPartition, Long> ends = app.cluster().partitions().stream()
                 .filter(partition ->
                         generated.sources().contains(partition.name().topic()))
                 .collect(Collectors.toMap(Partition::name, Partition::endOffset));
-        app.runUntil("the input is committed", () -> hasCommitted(reader, ends));
+        app.runUntil("the input is committed", () -> hasCommitted(app, ends));
     }
 
     /** Writes the backlog and schedules the other records. Returns when the input ends. */
@@ -355,10 +324,7 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Returns the operators that have dropped a record as late. */
     List<String> lateDrops() {
-        return lateDrops(app);
-    }
 
-    static List<String> lateDrops(SimulatedApp app) {
         return app.instances().stream()
                 .flatMap(instance -> instance.metrics().keySet().stream())
                 .filter(name -> name.name().equals("operator-drops-total")

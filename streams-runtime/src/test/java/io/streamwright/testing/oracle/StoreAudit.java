@@ -34,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -52,7 +53,9 @@ final class StoreAudit implements AutoCloseable {
 
     private final SimulatedApp app;
     private final Map<TaskId, StandbyTask> copies = new HashMap<>();
-    private final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
+    /** By application id. */
+    private final Map<String, Map<TopicPartition, Long>> inputOffsets = new HashMap<>();
+
     private final Map<SimulatedInstance, Map<TopicPartition, Verified>> verified = new HashMap<>();
 
     /** Kept until the step ends, because a task would catch it. */
@@ -60,10 +63,7 @@ final class StoreAudit implements AutoCloseable {
 
     StoreAudit(SimulatedApp app) {
         this.app = app;
-        for (SimulatedInstance instance : app.instances()) {
-            verified.put(instance, new HashMap<>());
-            instance.wrapClients(client -> watchRestores(client, verified.get(instance)));
-        }
+        watch(app);
         app.cluster().beforeEachCommit(this::check);
         app.afterEachStep(() -> {
             if (wipe != null) {
@@ -72,10 +72,27 @@ final class StoreAudit implements AutoCloseable {
         });
     }
 
+    /** Prepares the checks of an application that is in production, or may take over. */
+    void watch(SimulatedApp side) {
+        inputOffsets.put(side.id(), new HashMap<>());
+        for (SimulatedInstance instance : side.instances()) {
+            verified.put(instance, new HashMap<>());
+            instance.wrapClients(client -> watchRestores(client, verified.get(instance)));
+        }
+    }
+
+    private Map<TopicPartition, Long> offsetsOf(SimulatedApp side) {
+        return inputOffsets.computeIfAbsent(side.id(), any -> new HashMap<>());
+    }
+
     private void check(Transaction transaction) {
         app.instanceOf(transaction.client())
                 .ifPresent(instance -> compare(instance, app.tasksIn(transaction), transaction.partitions()::contains));
-        transaction.offsets().forEach((input, offset) -> inputOffsets.put(input, offset.offset()));
+        inputOffsets.putIfAbsent(app.id(), new HashMap<>()); // it may have moved
+        Maps.filterKeys(inputOffsets, transaction::hasOffsetsOf)
+                .values()
+                .forEach(offsets ->
+                        offsets.putAll(Maps.transformValues(transaction.offsets(), OffsetAndMetadata::offset)));
     }
 
     /** Prepares for another topology, or other changelogs. */
@@ -151,7 +168,7 @@ final class StoreAudit implements AutoCloseable {
     private boolean wasCompacted(Bytes key, Bytes row, TopicPartition name) {
         Partition input = app.cluster().partition(name);
         byte[] value = Arrays.copyOfRange(row.get(), Long.BYTES, row.get().length);
-        return input.committed(0, inputOffsets.getOrDefault(name, 0L)).stream()
+        return input.committed(0, offsetsOf(app).getOrDefault(name, 0L)).stream()
                 .filter(record -> Arrays.equals(record.key(), key.get()))
                 .filter(record -> input.isCompacted(record.offset()))
                 .anyMatch(record -> Arrays.equals(record.value(), value));
@@ -159,7 +176,7 @@ final class StoreAudit implements AutoCloseable {
 
     private void restore(Replica store, Partition changelog) {
         TopicPartition name = changelog.name();
-        long endOffset = store.endsAtCommittedOffset() ? inputOffsets.getOrDefault(name, 0L) : changelog.endOffset();
+        long endOffset = store.endsAtCommittedOffset() ? offsetsOf(app).getOrDefault(name, 0L) : changelog.endOffset();
         for (List<LogRecord> records = recordsFor(store, changelog, endOffset);
                 !records.isEmpty();
                 records = recordsFor(store, changelog, endOffset)) {

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import java.util.ArrayList;
 import io.streamwright.TopologyDescription;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -16,6 +17,7 @@ import java.util.Set;
  */
 final class StoreNotices {
     private final Tally tally;
+private final List<Notice> heard = new ArrayList<>();
 
     private Set<Notice> notices = new LinkedHashSet<>();
     /** The version that has last run on the present state. */
@@ -32,12 +34,13 @@ final class StoreNotices {
 
     void hear(Excuse kind, Set<String> subjects) {
         for (String subject : subjects) {
-            notices.add(new Notice(
-                    kind, ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", "")));
+            add(new Notice(kind, ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", "")));
         }
     }
 
-    /** Follows a start, whose warnings can name the stores of either version. */
+    private void add(Notice notice) { notices.add(notice); heard.add(notice); }
+
+/** Follows a start, whose warnings can name the stores of either version. */
     void deployed(Version next, TopologyDescription description) {
         Map<String, String> nextOwners = new HashMap<>();
         next.views()
@@ -102,4 +105,15 @@ final class StoreNotices {
             owners = savedOwners;
         };
     }
+
+/** Returns the action that leaves the notices of a shadow which begins now. Later warnings of tasks do not say whose they are. */
+Runnable forShadow(boolean fromSavepoint) {
+Runnable first = fromSavepoint ? backUp() : () -> notices = new LinkedHashSet<>();
+int earlier = heard.size();
+Set<Excuse> ofStarts = Set.of(Excuse.RENUMBERED_STORE, Excuse.UNCERTAIN_OWNER, Excuse.TOLERATED_CHANGE, Excuse.ACCEPTED_QUESTION);
+return () -> {
+first.run();
+heard.stream().skip(earlier).filter(notice -> !ofStarts.contains(notice.kind)).forEach(notices::add);
+};
+}
 }

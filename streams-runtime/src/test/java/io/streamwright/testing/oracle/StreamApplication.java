@@ -13,8 +13,11 @@ import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.topology.Blueprint;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -45,6 +48,13 @@ final class StreamApplication implements Application {
     private boolean isRunning;
     private boolean hasInputEnded;
 
+    /** The version from which each code was built. */
+    private final IdentityHashMap<Blueprint, RandomTopology> versions = new IdentityHashMap<>();
+    /** Whether the bug of the {@link MendedSums} has touched the present state. */
+    private boolean hasWrongSums;
+    /** The service that has had all calls of a successor, and no others. */
+    private Optional<Service> ofSuccessor = Optional.empty();
+
     StreamApplication(Choices choices, Path directory, List<Object> history, Tally tally) {
         this.choices = choices;
         generated = new RandomTopology(choices);
@@ -52,6 +62,9 @@ final class StreamApplication implements Application {
         run = new SimulatedRun(choices, generated, directory, history);
         app = run.app();
         code = app.blueprint();
+        versions.put(code, generated);
+        generated.sums().ifPresent(sums -> sums.createOutputs(app));
+        hasWrongSums = generated.sums().filter(sums -> sums.hasBug).isPresent();
         judge = new EventJudge(generated, run, tally);
         rescales = new Rescales(choices, this, generated.workload());
         shop = generated
@@ -180,13 +193,19 @@ final class StreamApplication implements Application {
         if (choices.has(Feature.CHAIN)) {
             RandomTopology renumbered = generated.renumbered(step.dice());
             note("deploy\n" + renumbered);
-            code = renumbered.topology().blueprint(new StreamsConfig(app.settingsOfTools()));
+            code = build(renumbered, app);
         }
         shop.ifPresent(present -> present.setFixed(step.dice().oneIn(3)));
         Blueprint next = code;
         startIfStopped();
         afterStart.run();
         return code.equals(next);
+    }
+
+    private Blueprint build(RandomTopology version, SimulatedApp side) {
+        Blueprint built = version.topology().blueprint(new StreamsConfig(side.settingsOfTools()));
+        versions.put(built, version);
+        return built;
     }
 
     @Override
@@ -204,7 +223,8 @@ final class StreamApplication implements Application {
     @Override
     public void produce(Step step, long durationMs) {
         Dice dice = choices.dice("input of " + step);
-        for (int count = dice.between(1, 2 + generated.workload().records().size() / 3); count > 0; count--) {
+        int parts = choices.has(Feature.SWITCHES) ? 12 : 3; // a switch needs input at each of its steps
+        for (int count = dice.between(1, 2 + generated.workload().records().size() / parts); count > 0; count--) {
             app.cluster().timeline().after(durationMs * dice.between(0, 9) / 9, () -> run.releaseInput(1));
         }
         shop.ifPresent(present -> present.trade(dice));
@@ -237,6 +257,7 @@ final class StreamApplication implements Application {
                 shop.map(Shop::backUp).orElse(() -> {}));
         return () -> {
             lastRun = saved;
+            ofSuccessor = Optional.empty();
             parts.forEach(Runnable::run);
         };
     }
@@ -285,6 +306,11 @@ final class StreamApplication implements Application {
     }
 
     @Override
+    public Successor addShadow(String id, boolean fromSavepoint) {
+        return new Shadow(id, fromSavepoint);
+    }
+
+    @Override
     public void hear(String message) {
         judge.hear(message);
     }
@@ -327,19 +353,146 @@ final class StreamApplication implements Application {
         if (Bystanders.areNeeded(choices)) {
             bystanders().writeOnce();
         }
+        endInput();
+        app.awaitReplays();
+        run.settle();
+        judge.compare();
+        if (!judge.hasEverReplayed()) {
+            generated.sums().filter(any -> !hasWrongSums).ifPresent(sums -> sums.checkEnd(app));
+            ofSuccessor.ifPresent(Service::checkEnd);
+        }
+    }
+
+    private void endInput() {
         if (!hasInputEnded) {
             hasInputEnded = true;
             run.releaseInput(Integer.MAX_VALUE);
             run.awaitCommit();
             run.writeTicks(false);
         }
-        app.awaitReplays();
-        run.settle();
-        judge.compare();
     }
 
     @Override
     public void close() {
         run.close();
+    }
+
+    private final class Shadow implements Successor {
+        private final SimulatedApp side;
+        private final Disturbances faults;
+        private final boolean isFromSavepoint;
+        /** Those of its savepoint, and of each version that it has started since. */
+        private final List<Map<Integer, Integer>> shifts = new ArrayList<>();
+
+        private TransactionAudit audit;
+        private Blueprint own;
+
+        Shadow(String id, boolean fromSavepoint) {
+            side = app.addApplication(id, generated.topology(), Switches.settingsOfShadow(app));
+            faults = run.disturbancesOf(side);
+            isFromSavepoint = fromSavepoint;
+
+            if (fromSavepoint) {
+                shifts.add(versions.get(code).shifts());
+            }
+        }
+
+        @Override
+        public SimulatedApp app() {
+            return side;
+        }
+
+        @Override
+        public Disturbances disturbances() {
+            return faults;
+        }
+
+        @Override
+        public void start(Step step, boolean changesCode) {
+            Map<Integer, Integer> next = changesCode
+                    ? Map.of(0, step.dice().between(1, 3))
+                    : versions.get(code).shifts();
+            if (own == null || !versions.get(own).shifts().equals(next)) {
+                RandomTopology version = generated.mended(next);
+                version.service()
+                        .begin(choices.dice("service of " + step), app.cluster().timeline(), app::steppingProcess);
+                app.afterEachStep(version.service()::check);
+                own = build(version, side);
+                shifts.add(next);
+            }
+            note("its names are shifted by " + next);
+            if (audit == null) {
+                audit = TransactionAudit.ofGroup(side);
+            } else if (Set.copyOf(shifts).size() > 1) {
+                audit.end(); // its tasks are others
+            }
+            side.deploy(rescales.adapt(own));
+        }
+
+        @Override
+        public boolean hasSameCode() {
+            return shifts.stream().allMatch(versions.get(code).shifts()::equals);
+        }
+
+        @Override
+        public Set<String> tables() {
+            return generated.sums().map(MendedSums::outputs).orElse(Set.of());
+        }
+
+        @Override
+        public Set<String> mendedTables() {
+            return hasWrongSums ? tables() : Set.of();
+        }
+
+        @Override
+        public boolean explains(String question) {
+            return switch (question) {
+                case "wall-clock" -> generated.dependsOnTiming();
+                case "other-windows" -> !hasSameCode();
+                case "partial-state" -> Set.copyOf(shifts).size() > 1 || rereadsGlobals();
+                // The ids of schemas give a held record other bytes on each side.
+                case "dead-letters" ->
+                    (isFromSavepoint || choices.has(Feature.SCHEMA_IDS))
+                            && generated.failures().areOn();
+                default -> false;
+            };
+        }
+
+        @Override
+        public boolean tolerates(String question) {
+            return switch (question) {
+                case "dead-letters" -> !judge.hasEverReplayed();
+                case "partial-state" -> rereadsGlobals() && Set.copyOf(shifts).size() == 1;
+                default -> !question.equals("other-windows");
+            };
+        }
+
+        /** The rows that the model joins never change. */
+        private boolean rereadsGlobals() {
+            return !isFromSavepoint && generated.globals().isPresent();
+        }
+
+        /** In some seeds, the last windows close around the cut. */
+        @Override
+        public void beforeSwitch(Dice dice) {
+            if (!generated.needsLiveSources() && dice.oneIn(4) && choices.takes("ticks-first")) {
+                endInput();
+            }
+        }
+
+        @Override
+        public void tookOver(SwitchAttempts attempts) {
+            code = own;
+            lastRun = own;
+            isRunning = true;
+            audit.follow(app);
+            transactions = Optional.of(audit);
+            hasWrongSums &= isFromSavepoint;
+            ofSuccessor = Optional.of(versions.get(own).service())
+                    .filter(any -> shifts.size() == 1 && !choices.has(Feature.CHAIN));
+            if (attempts.hasAccepted("wall-clock")) {
+                judge.acceptSeam(attempts.seam());
+            }
+        }
     }
 }

@@ -2,9 +2,11 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.SimulatedImage;
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
@@ -13,9 +15,14 @@ import io.streamwright.shadow.SimulatedSwitch;
 import io.streamwright.shadow.SwitchException;
 import io.streamwright.testing.oracle.CommandProcess.Fate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 
@@ -28,16 +35,25 @@ final class SwitchAttempts {
 
     private static final int MAX_UNHARMED_ATTEMPTS = 3;
 
+    private static final Pattern QUESTION = Pattern.compile("(?m)^  (.*), use --accept (\\S+)$");
+
+    private final Application application;
     private final SimulatedApp original;
     private final SimulatedApp shadow;
     private final SwitchAudit audit;
     private final Set<String> tables;
+    /** Takes the name of a question and its finding. */
+    private final BiPredicate<String, String> accepts;
+
     private final Consumer<Situation> met;
+    private final Set<String> accepted = new HashSet<>();
+    private final List<String> told = new ArrayList<>();
 
     /** Null if a command has committed since it was read. */
     private Stage stage;
 
-    private boolean acceptsWallClock;
+    private boolean areOver;
+    private long seam = -1;
 
     /** How far the histories of both applications say that the switch has come. */
     enum Stage {
@@ -50,23 +66,27 @@ final class SwitchAttempts {
     }
 
     SwitchAttempts(
-            SimulatedApp original,
-            SimulatedApp shadow,
+            Application application,
+            Successor successor,
             SwitchAudit audit,
             Set<String> tables,
+            BiPredicate<String, String> accepts,
             Consumer<Situation> met) {
-        this.original = original;
-        this.shadow = shadow;
+        this.application = application;
+        this.original = application.app();
+        this.shadow = successor.app();
+        this.accepts = accepts;
         this.audit = audit;
         this.tables = tables;
         this.met = met;
         beforeEachStep(() -> stage = null);
+        original.afterEachStep(this::noteCut);
     }
 
     /** Calls a listener just before each transaction of a command takes effect. */
     void beforeEachStep(Runnable listener) {
         shadow.cluster().beforeEachCommit(transaction -> {
-            if (transaction.offsets().isEmpty()) {
+            if (!areOver && transaction.offsets().isEmpty()) {
                 listener.run();
             }
         });
@@ -113,7 +133,7 @@ final class SwitchAttempts {
             process.spareUntil(() -> hasReached(struck), struck == Stage.FINISHED ? 0 : dice.between(0, 20));
         }
         note("the switch begins, " + fate);
-        if (!attempt(process)) {
+        if (!attempt(process) && !areOver) {
             met.accept(Situation.valueOf("SWITCH_LEFT_" + stage()));
         }
     }
@@ -136,11 +156,14 @@ final class SwitchAttempts {
         }
     }
 
-    void finish(Dice dice) {
+    /** Returns false if the user has declined a question. */
+    boolean finish(Dice dice) {
         for (int attempt = 0; attempt < MAX_UNHARMED_ATTEMPTS; attempt++) {
             note("the switch begins");
-            if (attempt(new CommandProcess(shadow, dice, Fate.UNHARMED, any -> {}))) {
-                return;
+            boolean isDone = !areOver && attempt(new CommandProcess(shadow, dice, Fate.UNHARMED, any -> {}));
+            if (isDone || areOver) {
+                areOver = true;
+                return isDone;
             }
             shadow.cluster().network().dropFaults();
             shadow.runFor(15_000);
@@ -156,13 +179,30 @@ final class SwitchAttempts {
             assertThat(stage()).isEqualTo(Stage.FINISHED);
             return true;
         } catch (CommandProcess.KilledException | KafkaException failure) {
-            if (!acceptsWallClock && failure.toString().contains("--accept wall-clock")) {
-                note("the switch is repeated with --accept wall-clock");
-                acceptsWallClock = true;
-                return attempt(process);
+            String message = String.valueOf(failure.getMessage());
+            // A fault has kept a refused command from ending the cut, or the obstacle passes by itself.
+            if (message.matches("(?s).*(may stand still.*nothing was changed|nothing was changed.*Try again).*")) {
+                note(message);
+                return false;
             }
-            requireFault(failure);
-            return false;
+            List<MatchResult> questions = QUESTION.matcher(message).results().toList();
+            if (questions.isEmpty()) {
+                requireFault(failure);
+                return false;
+            }
+            audit.cancelled();
+            questions.forEach(question -> answer(question.group(2), question.group(1)));
+            return !areOver && attempt(process);
+        }
+    }
+
+    private void answer(String question, String finding) {
+        note("asked: " + question + ": " + finding);
+        areOver |= !accepts.test(question, finding);
+        accepted.add(question);
+        if (finding.startsWith("output ")) {
+            told.add(
+                    "the user accepts: " + Splitter.on(' ').splitToList(finding).get(1));
         }
     }
 
@@ -175,16 +215,42 @@ final class SwitchAttempts {
         }
     }
 
-    /** Returns whether the command has said that punctuations may differ around the switch. */
-    boolean hasAskedAboutWallClock() {
-        return acceptsWallClock;
+    boolean areOver() {
+        return areOver;
+    }
+
+    boolean hasAccepted(String question) {
+        return accepted.contains(question);
+    }
+
+    List<String> told() {
+        return told;
+    }
+
+    /** Returns the end of {@link Draft#OUTPUT} when the successor began to write it. */
+    long seam() {
+        return seam;
+    }
+
+    /** Tells the judge what the user has learnt, while the outputs still end at the cut. */
+    private void noteCut() {
+        if (seam < 0 && !areOver && hasReached(Stage.LIVE)) {
+            seam = original.cluster().partitions().stream()
+                    .filter(output -> output.name().topic().equals(Draft.OUTPUT))
+                    .mapToLong(Partition::endOffset)
+                    .sum();
+            told.forEach(application::hear);
+        }
     }
 
     private ShadowSwitch command(CommandProcess process) {
         return ShadowSwitch.of(shadow.settingsOfTools(), process.log(SimulatedInstance::withFrequentLookups))
                 .correcting(tables)
-                .accepting(acceptsWallClock ? Set.of("wall-clock") : Set.of())
-                .withProgress(this::note);
+                .accepting(accepted)
+                .withProgress(line -> {
+                    note(line);
+                    told.add(line);
+                });
     }
 
     /** Reports the clocks that the command has had to raise. */

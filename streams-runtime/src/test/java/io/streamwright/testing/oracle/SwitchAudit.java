@@ -1,11 +1,12 @@
 package io.streamwright.testing.oracle;
 
-import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -17,18 +18,40 @@ final class SwitchAudit {
     static final String RETIRED = "the original does nothing once its successor has begun";
 
     private final SimulatedApp original;
-    private final SimulatedApp shadow;
+    /** The highest offsets that production has ever committed. */
     private final Map<TopicPartition, Long> readByOriginal = new HashMap<>();
+
+    private final Map<TopicPartition, Long> readByShadow = new HashMap<>();
+
+    /** Null while there is none. */
+    private SimulatedApp shadow;
+    /** The inputs of the original at the shadow's start. */
+    private Set<TopicPartition> followed = Set.of();
 
     private boolean isSwitching;
     private boolean hasSuccessorBegun;
-    private int resultsOfOriginal;
 
-    /** Neither application may have started. */
-    SwitchAudit(SimulatedApp original, SimulatedApp shadow) {
+    /** Takes the application in production, before it starts. */
+    SwitchAudit(SimulatedApp original) {
         this.original = original;
-        this.shadow = shadow;
         original.cluster().beforeEachCommit(this::check);
+    }
+
+    void watch(SimulatedApp next) {
+        shadow = next;
+        followed = original.tasks().stream()
+                .flatMap(task -> task.inputs().keySet().stream())
+                .collect(Collectors.toSet());
+    }
+
+    void end() {
+        if (isSwitching) {
+            readByShadow.forEach((input, offset) -> readByOriginal.merge(input, offset, Math::max));
+        }
+        readByShadow.clear();
+        shadow = null;
+        isSwitching = false;
+        hasSuccessorBegun = false;
     }
 
     void switching() {
@@ -39,33 +62,32 @@ final class SwitchAudit {
         isSwitching = false;
     }
 
-    /** Returns how many records the output had when the successor began. */
-    int resultsOfOriginal() {
-        return resultsOfOriginal;
-    }
-
     private void check(Transaction transaction) {
+        if (shadow != null && transaction.hasOffsetsOf(shadow.id())) {
+            noteRead(transaction, readByShadow);
+        }
         if (transaction.hasOffsetsOf(original.id())) {
             if (hasSuccessorBegun && actsAsLive(original, transaction)) {
                 throw new Violation(RETIRED, describe(transaction));
             }
-            transaction.offsets().forEach((input, offset) -> readByOriginal.put(input, offset.offset()));
-        } else if (transaction.hasOffsetsOf(shadow.id()) && actsAsLive(shadow, transaction)) {
+            noteRead(transaction, readByOriginal);
+        } else if (shadow != null && transaction.hasOffsetsOf(shadow.id()) && actsAsLive(shadow, transaction)) {
             if (!isSwitching) {
                 throw new Violation(HARMLESS, describe(transaction));
             }
-            if (!hasSuccessorBegun) {
-                Partition output = original.cluster().partition(new TopicPartition(Draft.OUTPUT, 0));
-                resultsOfOriginal = output.committed(0, output.endOffset()).size();
-                hasSuccessorBegun = true;
-            }
+            hasSuccessorBegun = true;
         }
+    }
+
+    private static void noteRead(Transaction transaction, Map<TopicPartition, Long> offsets) {
+        transaction.offsets().forEach((input, offset) -> offsets.merge(input, offset.offset(), Math::max));
     }
 
     private boolean actsAsLive(SimulatedApp app, Transaction transaction) {
         return transaction.partitions().stream().anyMatch(written -> isShared(written, app))
                 || transaction.offsets().entrySet().stream()
-                        .anyMatch(read -> isShared(read.getKey(), app)
+                        .anyMatch(read -> followed.contains(read.getKey())
+                                && isShared(read.getKey(), app)
                                 && passesOriginal(read.getKey(), read.getValue().offset()));
     }
 

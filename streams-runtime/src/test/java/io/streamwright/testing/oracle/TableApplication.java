@@ -24,7 +24,11 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An application of tables, which runs one {@link Version} after another over the old disks. */
 final class TableApplication implements Application {
@@ -278,6 +282,19 @@ final class TableApplication implements Application {
 
     private void deploy(Version next) {
         note(hasState() && next.equals(Iterables.getLast(lineage)) ? "start" : "deploy" + next);
+        createTopics(next);
+        List<View> empty = next.views().stream().filter(bases::startsEmpty).toList();
+        if (!empty.isEmpty()) {
+            awaitTransactions(); // they decide the first record of these tables
+        }
+        stores.forgetTasks();
+        Topology topology = topologyOf(next);
+        app.deploy(topology);
+        empty.forEach(bases::started);
+        runs(next, topology.describe());
+    }
+
+    private void createTopics(Version next) {
         for (View view : next.views()) {
             if (app.cluster().topics().describe(view.output()).isEmpty()) {
                 app.createTopic(view.output(), 1);
@@ -287,15 +304,9 @@ final class TableApplication implements Application {
             }
         }
         lookups.createTopics(next);
-        List<View> empty = next.views().stream().filter(bases::startsEmpty).toList();
-        if (!empty.isEmpty()) {
-            awaitTransactions(); // they decide the first record of these tables
-        }
-        stores.forgetTasks();
-        Topology topology = topologyOf(next);
-        app.deploy(topology);
-        empty.forEach(bases::started);
-        TopologyDescription description = topology.describe();
+    }
+
+    private void runs(Version next, TopologyDescription description) {
         views.deployed(next, description);
         judge.deployed(next, description);
         lineage.add(next);
@@ -387,6 +398,11 @@ final class TableApplication implements Application {
             bases.grownTo(count);
         }
         return isDone;
+    }
+
+    @Override
+    public Successor addShadow(String id, boolean fromSavepoint) {
+        return new Shadow(id, fromSavepoint);
     }
 
     @Override
@@ -483,6 +499,115 @@ final class TableApplication implements Application {
         try (snapshots;
                 app) {
             stores.close();
+        }
+    }
+
+    private final class Shadow implements Successor {
+        private final SimulatedApp side;
+        private final Disturbances faults;
+        private final Consumer<Version> rows;
+private final Runnable notices;
+        private final List<Version> inherited;
+        /** The version of its savepoint, and those that it has started since. */
+        private final List<Version> own = new ArrayList<>();
+
+        Shadow(String id, boolean fromSavepoint) {
+            side = app.addApplication(id, topologyOf(code), Switches.settingsOfShadow(app));
+            faults = new Disturbances(choices, side, exposure, bystanders, 0);
+            rows = bases.forShadow(fromSavepoint);notices = judge.forShadow(fromSavepoint);
+            inherited = fromSavepoint ? List.copyOf(lineage) : List.of();
+            if (fromSavepoint) {
+                own.add(code);
+            }
+            stores.watch(side);
+        }
+
+        @Override
+        public SimulatedApp app() {
+            return side;
+        }
+
+        @Override
+        public Disturbances disturbances() {
+            return faults;
+        }
+
+        @Override
+        public void start(Step step, boolean changesCode) {
+            own.add(changesCode ? versions.next(deployed, step.name()) : code);
+            note("as a shadow:" + version());
+            createTopics(version());
+            side.deploy(topologyOf(version()));
+        }
+
+        private Version version() {
+            return Iterables.getLast(own);
+        }
+
+        @Override
+        public boolean hasSameCode() {
+            return own.stream().allMatch(code::equals);
+        }
+
+        @Override
+        public Set<String> tables() {
+            return version().views().stream().map(View::output).collect(Collectors.toSet());
+        }
+
+        @Override
+        public boolean explains(String question) {
+            return switch (question) {
+                case "wall-clock" ->
+                    Stream.of(code, version())
+                            .anyMatch(each -> each.views().stream()
+                                    .anyMatch(view -> view.operator() == Operator.SUPPRESS
+                                            && each.dependsOn(
+                                                    view,
+                                                    table -> table.operator() == Operator.JOIN
+                                                            && each.isWindowed(table))));
+                case "other-inputs" -> !inputsOf(code).equals(inputsOf(version()));
+                // In a compacted input, markers look like lost records.
+                case "partial-state" ->
+                    bases.hasCompactedStream()
+                            || IntStream.range(1, own.size())
+                                    .anyMatch(index -> !keepsState(own.get(index - 1), own.get(index)));
+                default -> false;
+            };
+        }
+
+        private Set<String> inputsOf(Version version) {
+            return Stream.concat(
+                            version.views().stream()
+                                    .filter(view -> view.operator().readsTopic()),
+                            Lookups.tablesOf(version, choices).stream())
+                    .map(View::name)
+                    .collect(Collectors.toSet());
+        }
+
+        /** Returns whether a deployment at most adds operators to named tables without windows. */
+        private static boolean keepsState(Version before, Version after) {
+            return before.equals(after)
+                    || (after.views().containsAll(before.views())
+                            && after.views().stream()
+                                    .filter(view -> view.inputs().isEmpty())
+                                    .allMatch(base -> base.isStored()
+                                            && !after.isWindowed(base)
+                                            && before.views().contains(base)));
+        }
+
+        @Override
+        public boolean tolerates(String question) {
+            return !Set.of("partial-state", "dead-letters").contains(question);
+        }
+
+        @Override
+        public void tookOver(SwitchAttempts attempts) {
+            rows.accept(version());notices.run();
+            stores.forgetTasks();
+            lineage = new ArrayList<>(inherited);
+            lineage.addAll(own);
+            runs(version(), topologyOf(version()).describe());
+            deployed.add(code);
         }
     }
 }

@@ -81,6 +81,6 @@ final class Tally {
     }
 
     private static String cell(Object content) {
-        return Strings.padStart(content.toString(), 8, ' ');
+        return Strings.padStart(content.toString(), 9, ' ');
     }
 }

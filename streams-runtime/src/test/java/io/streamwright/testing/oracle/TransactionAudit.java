@@ -30,10 +30,10 @@ final class TransactionAudit {
     static final String OFFSETS = "committed offsets never go back";
     static final String WATERMARKS = "committed watermarks never go back";
 
-    private final SimulatedApp app;
     private final Predicate<Transaction> isOfTasks;
     private final Map<TopicPartition, Long> offsets = new HashMap<>();
     private final Map<String, Long> watermarks = new HashMap<>();
+    private SimulatedApp app;
     private boolean hasEnded;
 
     TransactionAudit(SimulatedApp app) {
@@ -55,8 +55,7 @@ final class TransactionAudit {
     /** Begins to check one of several applications on a cluster. */
     static TransactionAudit ofGroup(SimulatedApp app) {
         String id = app.id();
-        return new TransactionAudit(
-                app, transaction -> transaction.hasOffsetsOf(id) && app.id().equals(id));
+        return new TransactionAudit(app, transaction -> transaction.hasOffsetsOf(id));
     }
 
     /** A replay belongs to no task. It appends to the history, and then queues its records. */
@@ -144,6 +143,11 @@ final class TransactionAudit {
                 throw new Violation(MARKERS, record);
             });
         }
+    }
+
+    /** Goes on with the object that stands for its application after a switch. */
+    void follow(SimulatedApp successor) {
+        app = successor;
     }
 
     /** Checks no further commits, so that a tool may change the offsets. */

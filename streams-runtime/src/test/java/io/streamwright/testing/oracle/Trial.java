@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.Violation;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Lineage.Trait;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,10 +110,7 @@ final class Trial {
     }
 
     private void check() throws IOException {
-        if (choices.has(Feature.SWITCH)) {
-            checkSwitch();
-            return;
-        }
+
         if (choices.has(Feature.LIFETIME)) {
             checkLifetime();
             return;
@@ -173,27 +167,6 @@ final class Trial {
             }
             checkReplay(run);
             return emitted;
-        }
-    }
-
-    /** A switch refuses database sinks. Two applications cost twice, so most seeds also lack some inputs and long faults. */
-    private void checkSwitch() throws IOException {
-        property = SwitchedRun.RESULTS;
-        Choices others = RandomTopology.mostlySmall(
-                choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS)));
-        if (!choices.dice("operators").oneIn(20)) {
-            others = others.withoutSteps(step -> step.matches(
-                            "stream1|table[01]|t[12]|called|.*@|outage1|SHARED_CLUSTER|OUTAGES|FAILOVER|ZOMBIES|gated-total")
-                    && !choices.dice("keep " + step).oneIn(3));
-        }
-        generated = new RandomTopology(others);
-        Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
-        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history);
-                var switched = new SwitchedRun(others, generated, run, tally::meet)) {
-            switched.plant(defect);
-            switched.check(savepoints);
-        } finally {
-            MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 

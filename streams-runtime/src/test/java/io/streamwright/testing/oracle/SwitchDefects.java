@@ -1,0 +1,77 @@
+package io.streamwright.testing.oracle;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.collect.Maps;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.time.OperatorTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Hides from a switch what it should ask about. */
+final class SwitchDefects {
+    private SwitchDefects() {}
+
+    /** Changes the client of a switch, and no other. */
+    static LogClient plant(LogClient log, UnaryOperator<LogTopics> change) {
+        return Defect.isWithin("openEvenIfRunning") && Defect.isWithin("use")
+                ? Proxies.mapping(LogClient.class, log, "topics", change)
+                : log;
+    }
+
+    static LogClient hidingTiming(LogClient log) {
+        return plant(log, topics -> hidingTiming(hidingTiming(topics, "committedOffsets"), "lastCommittedOffsets"));
+    }
+
+    private static LogTopics hidingTiming(LogTopics topics, String method) {
+        return Proxies.mapping(
+                LogTopics.class,
+                topics,
+                method,
+                (Map<TopicPartition, OffsetAndMetadata> offsets) ->
+                        new HashMap<>(Maps.transformValues(offsets, offset -> {
+                            CommittedTime time = CommittedTime.decode(offset.metadata());
+                            return time.saved().remove(OperatorTime.UNREPEATABLE) == null
+                                    ? offset
+                                    : new OffsetAndMetadata(offset.offset(), time.encode());
+                        })));
+    }
+
+    /** Empties a field in the records that describe a shadow. */
+    static LogClient emptying(LogClient log, String field) {
+        UnaryOperator<LogRecord> change = record -> record.value() == null
+                ? record
+                : new LogRecord(
+                        record.offset(),
+                        record.timestamp(),
+                        record.key(),
+                        new String(record.value(), ISO_8859_1)
+                                .replaceAll("(\n" + field + "=).*", "$1")
+                                .getBytes(ISO_8859_1),
+                        record.headers());
+        return Proxies.mapping(
+                LogClient.class,
+                log,
+                "openReader",
+                (LogReader reader) -> Proxies.mapping(
+                        LogReader.class,
+                        reader,
+                        "poll",
+                        (List<FetchedRecords> polled) -> polled.stream()
+                                .map(fetched -> new FetchedRecords(
+                                        fetched.partition(),
+                                        fetched.records().stream().map(change).toList(),
+                                        fetched.nextOffset()))
+                                .toList()));
+    }
+}
