@@ -69,10 +69,8 @@ final class SkipCheck {
                 .map(Set::of)
                 .orElse(Set.of());
         try {
-            if (theirTopics.stream().mapToLong(original::sizeOf).sum()
-                            + ownTopics.stream().mapToLong(shadow::sizeOf).sum()
-                    > MAX_DEAD_LETTERS) {
-                ask("there are too many dead letters in " + Sets.union(theirTopics, ownTopics)
+            if (sizeOf(original, theirTopics) + sizeOf(shadow, ownTopics) > MAX_DEAD_LETTERS) {
+                ask("there are too many dead letters or replays of " + Sets.union(theirTopics, ownTopics)
                         + " to compare them. Check with dead-letters list that both sides have the same");
             } else {
                 compare(
@@ -83,6 +81,12 @@ final class SkipCheck {
         } catch (AuthorizationException denied) {
             ask("the dead letters of the two sides cannot be compared (" + Causes.message(denied) + "). Grant the ACL");
         }
+    }
+
+    private static long sizeOf(Party side, Set<String> topics) {
+        Set<String> replays = Sets.intersection(
+                Set.of(new ReplayTopic(side.id()).name()), side.topics().names());
+        return Sets.union(topics, replays).stream().mapToLong(side::sizeOf).sum();
     }
 
     private void compare(Skips theirs, Skips own, boolean correctsAll) {
@@ -174,8 +178,11 @@ final class SkipCheck {
             if (History.of(side.application.log(), side.id()).hasReplays()
                     || side.topics().names().contains(queue.name())) {
                 side.settledEnds(Set.of(queue.name()))
-                        .values()
-                        .forEach(end -> replays.putAll(queue.states(side.application.log(), end)));
+                        .forEach((partition, end) ->
+                                CommittedScan.scan(side.application.log(), partition, end, entry -> {
+                                    replays.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry));
+                                    return true;
+                                }));
             }
         }
 

@@ -173,10 +173,12 @@ public final class RetainedInput {
         return gap < limit && mayHaveCompactedFrom(gap, cleanOffset(), state);
     }
 
-    /** Empty stores miss the whole past of a table too. Without the settings, only a gap before the first record is no marker. */
+    /** Empty stores miss the whole past of a table too. Without the settings, a gap counts only if it is no marker. */
     private boolean isCompactionLikelyToHarm(InputReaders readers, State state) {
         if (state.equals(State.EMPTY)) {
-            return isCleanerKnown() || (offset == 0 && firstGap(0, 1) == 0);
+            return isCleanerKnown()
+                    || (offset == 0 && firstGap(0, 1) == 0)
+                    || (settings.get().isEmpty() && !hasTransactions());
         }
         // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
         return isCleanerKnown()
