@@ -52,7 +52,7 @@ final class StoreCompatibility {
         }
         return changedShape(before, now)
                 .or(() -> changedOwner(before, now).filter(any -> inheritsRows))
-                .or(() -> changedPartitions(before, now))
+                .or(() -> changedPartitions(before, now).filter(any -> !before.isOrphaned() || mayHaveRows(now)))
                 .or(() -> changedTopic(before, now));
     }
 

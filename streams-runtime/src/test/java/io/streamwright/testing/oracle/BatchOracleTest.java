@@ -189,7 +189,7 @@ final class BatchOracleTest {
     @Tag("slow")
     void deploymentReturnsToAStoreThatARescaleLeftOrphaned_startsAfterTheAdvice(
             @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(7_303_092, ",LIFETIME,-STREAMS", directory);
+        check(7_303_171, ",LIFETIME,-STREAMS", directory);
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
