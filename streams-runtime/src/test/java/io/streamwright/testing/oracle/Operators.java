@@ -101,6 +101,10 @@ final class Operators {
         return isDone;
     }
 
+    boolean haveAccepted(Question question) {
+        return noted.stream().anyMatch(message -> message.startsWith("the user accepts: " + question.answer()));
+    }
+
     /** Runs a command that undoes a killed one. */
     void undo(RestrictedLog user, Command command) {
         new Session(user, new Answers(choices, app, user, false), command, Integer.MAX_VALUE).finish();

@@ -20,6 +20,7 @@ import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
+import io.streamwright.savepoint.SavepointException;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.topology.ShadowTopics;
 import java.nio.file.Path;
@@ -107,8 +108,16 @@ final class Repairs {
         try (SavepointEdit edit = saved.savepoint.edit(directory.resolve(step + "-edited"))) {
             application.edit(step, saved.savepoint, edit);
             savepoints.add(new Saved(step + "-edited", edit.commit(), application.backUp(), saved.isWhole));
+        } catch (SavepointException refusal) {
+            if (!refusal.getMessage().contains("is not partitioned by the hash")
+                    || !operators.haveAccepted(Question.MISPLACED)) {
+                throw refusal;
+            }
+            application.note(refusal);
+            return false;
+        } finally {
+            saved.model.run();
         }
-        saved.model.run();
         return restore(step, Iterables.getLast(savepoints));
     }
 
