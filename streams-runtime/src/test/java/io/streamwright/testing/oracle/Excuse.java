@@ -15,7 +15,7 @@ enum Excuse {
     OUTPUT_NOT_FILLED("output (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
     /** It has no end, since it is about the later writes too. */
     UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
-    STORE_NOT_FILLED("store (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
+    STORE_NOT_FILLED("store (\\S+) is not filled"),
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
     PARTIAL_INPUT_WITHOUT_STORES("^input (\\S+) .*, so the outputs of its table may become wrong"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),

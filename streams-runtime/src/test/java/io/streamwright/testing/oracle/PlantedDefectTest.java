@@ -75,9 +75,9 @@ final class PlantedDefectTest {
                 new Case(Defect.CLOCKS_NOT_ALIGNED, Lifetime.RESULTS, "LIFETIME,STREAMS,SWITCHES", 25),
                 new Case(
                         Defect.RESUMED_BEFORE_ALL_ARE_LIVE,
-                        Judge.OUTPUTS,
+                        SwitchAudit.ALL_LIVE,
                         "LIFETIME,SWITCHES,SEVERAL_INSTANCES,REBALANCES",
-                        0),
+                        21),
                 new Case(Defect.SWITCH_OVERLOOKS_TIMING, Batches.ONCE, "LIFETIME,STREAMS,SWITCHES,BATCHES", 0),
                 new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 4),
                 new Case(Defect.SWITCH_OVERLOOKS_LOST_INPUT, Judge.OUTPUTS, "LIFETIME,SWITCHES,CLEANING", 18),

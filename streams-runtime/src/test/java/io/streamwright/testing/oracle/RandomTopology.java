@@ -96,9 +96,10 @@ final class RandomTopology {
                                 streams.pickRecent(),
                                 !isMended && choices.dice("bug").oneIn(2)));
             }
-            step(Feature.BATCHES, 
-                        Batches.NAME,
-                        () -> batches = new Batches(draft, streams.nodes().get(0)));
+            step(
+                    Feature.BATCHES,
+                    Batches.NAME,
+                    () -> batches = new Batches(draft, streams.nodes().get(0)));
         }
         if (choices.has(Feature.ACCOUNTS)) {
             draft.always("accounts", () -> accounts = new Accounts(draft, settings));
@@ -326,7 +327,7 @@ final class RandomTopology {
                 || topology.blueprint().tables().all().stream()
                         .filter(TableOperator::isBuffer)
                         .flatMap(buffer -> topology.blueprint().tables().before(buffer).stream())
-                        .anyMatch(table -> table.kind() == TableOperator.Kind.JOIN);
+                        .anyMatch(table -> table.kind() == TableOperator.Kind.JOIN || table.isBuffer());
     }
 
     Optional<Batches> batches() {

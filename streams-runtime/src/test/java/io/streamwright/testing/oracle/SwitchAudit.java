@@ -3,6 +3,7 @@ package io.streamwright.testing.oracle;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
+import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class SwitchAudit {
     static final String HARMLESS = "a shadow neither writes real outputs nor passes its original";
+    static final String ALL_LIVE = "no result goes to a copy once the successor reads beyond the cut";
     static final String RETIRED = "the original does nothing once its successor has begun";
 
     private final SimulatedApp original;
@@ -30,6 +32,7 @@ final class SwitchAudit {
 
     private boolean isSwitching;
     private boolean hasSuccessorBegun;
+    private boolean hasResumed;
 
     /** Takes the application in production, before it starts. */
     SwitchAudit(SimulatedApp original) {
@@ -52,6 +55,7 @@ final class SwitchAudit {
         shadow = null;
         isSwitching = false;
         hasSuccessorBegun = false;
+        hasResumed = false;
     }
 
     void switching() {
@@ -65,6 +69,7 @@ final class SwitchAudit {
     private void check(Transaction transaction) {
         if (shadow != null && transaction.hasOffsetsOf(shadow.id())) {
             noteRead(transaction, readByShadow);
+            checkAllAreLive(transaction);
         }
         if (transaction.hasOffsetsOf(original.id())) {
             if (hasSuccessorBegun && actsAsLive(original, transaction)) {
@@ -76,6 +81,18 @@ final class SwitchAudit {
                 throw new Violation(HARMLESS, describe(transaction));
             }
             hasSuccessorBegun = true;
+        }
+    }
+
+    private void checkAllAreLive(Transaction transaction) {
+        hasResumed |= transaction.offsets().entrySet().stream()
+                .anyMatch(read -> followed.contains(read.getKey())
+                        && passesOriginal(read.getKey(), read.getValue().offset()));
+        var names = new ShadowTopics(shadow.id());
+        if (isSwitching
+                && hasResumed
+                && transaction.partitions().stream().map(TopicPartition::topic).anyMatch(names::isCopy)) {
+            throw new Violation(ALL_LIVE, describe(transaction));
         }
     }
 
