@@ -15,6 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean repeatsInternal) implements Event {
     public static final long NO_ENTRY = Long.MAX_VALUE;
 
+    /** Precedes even the work from before the first entry. */
+    public static final long BEFORE_ALL = -1;
+
     /** That of a rescale, after which only the offsets of internal topics start over. */
     public static final Rewind NOTHING = new Rewind(NO_ENTRY, Map.of(), false);
 

@@ -203,7 +203,9 @@ final class RestorePlan {
         Map<TopicPartition, Rewind.Range> ranges =
                 new HashMap<>(rewindOfInputs().ranges());
         if (!isOwnState()) {
-            return new Rewind(Rewind.NO_ENTRY, ranges, true);
+            // The original's state owes nothing to what its shadow has skipped or replayed so far.
+            boolean startsOver = shadow.isShadow() && !target.id().equals(manifest.applicationId());
+            return new Rewind(startsOver ? Rewind.BEFORE_ALL : Rewind.NO_ENTRY, ranges, true);
         }
         for (SavedTopic topic : manifest.topics(Role.INPUT, Role.REPARTITION)) {
             for (int number = 0; number < topic.partitions().size(); number++) {
