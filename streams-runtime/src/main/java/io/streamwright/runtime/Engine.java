@@ -20,6 +20,7 @@ import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
+import io.streamwright.runtime.orders.LateStarts;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
@@ -167,6 +168,7 @@ final class Engine {
         definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);
         TaskEdits.connect(task);
+        LateStarts.connect(task);
     }
 
     private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {

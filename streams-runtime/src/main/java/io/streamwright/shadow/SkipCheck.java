@@ -45,6 +45,8 @@ final class SkipCheck {
     private final Preflight check;
     private final Optional<String> topic;
 
+    private boolean shadowHasReplayed;
+
     SkipCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, Preflight check) {
         this.original = original;
         this.shadow = shadow;
@@ -83,6 +85,11 @@ final class SkipCheck {
         }
     }
 
+    /** Returns whether the run has found a replay of one of the shadow's own dead letters. */
+    boolean shadowHasReplayed() {
+        return shadowHasReplayed;
+    }
+
     private static long sizeOf(Party side, Set<String> topics) {
         Set<String> replays = Sets.intersection(
                 Set.of(new ReplayTopic(side.id()).name()), side.topics().names());
@@ -90,6 +97,7 @@ final class SkipCheck {
     }
 
     private void compare(Skips theirs, Skips own, boolean correctsAll) {
+        shadowHasReplayed = !own.replayed.isEmpty();
         if (theirs.replays.containsValue(ReplayState.QUEUED) || own.replays.containsValue(ReplayState.QUEUED)) {
             ask("replayed dead letters are still queued. Try again when the tasks have taken them");
         }

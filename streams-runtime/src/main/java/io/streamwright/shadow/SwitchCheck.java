@@ -1,9 +1,7 @@
 package io.streamwright.shadow;
 
 import com.google.common.collect.Collections2;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Inventory;
@@ -21,7 +19,6 @@ import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -213,17 +210,7 @@ final class SwitchCheck {
                         + ", because the original was rewound. Try again when that has caught up");
             }
         });
-        MapDifference<Long, String> processors =
-                Maps.difference(inputsByUserStores(original), inputsByUserStores(shadow));
-        Set<String> changed = Sets.newTreeSet(Iterables.concat(
-                processors.entriesOnlyOnLeft().values(),
-                processors.entriesOnlyOnRight().values()));
-        if (!changed.isEmpty()) {
-            ask(
-                    "other-windows",
-                    "the processors behind " + changed
-                            + " have other stores in the two versions, and may hold records back in them. If their results around the switch may be missing or repeated");
-        }
+
         if (!unreported.isEmpty()) {
             ask(
                     "other-windows",
@@ -238,20 +225,12 @@ final class SwitchCheck {
         check.conclude();
     }
 
-    private static Map<Long, String> inputsByUserStores(Party party) {
-        Map<Long, String> inputs = new HashMap<>();
-        party.drain()
-                .offsets()
-                .forEach((input, offset) -> inputs.put(
-                        CommittedTime.decode(offset.metadata()).saved().get(OperatorTime.USER_STORES), input.topic()));
-        inputs.remove(SavedTimes.NONE);
-        return inputs;
-    }
-
     /** Checks what both sides have written up to the cut, and returns the lines to report. */
     List<String> whenAligned() {
         Set<String> uncorrected = Sets.difference(outputs, tables);
-        new SkipCheck(original, shadow, record.beginning(), check).run(uncorrected);
+        var skips = new SkipCheck(original, shadow, record.beginning(), check);
+        skips.run(uncorrected);
+        new ProcessorCheck(original, shadow, record.beginning(), skips.shadowHasReplayed()).ask(check);
         List<String> lines = new TableCheck(
                         shadow,
                         record,

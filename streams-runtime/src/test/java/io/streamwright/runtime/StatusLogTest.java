@@ -48,7 +48,7 @@ final class StatusLogTest extends StandstillFixture {
                         .mapToInt(line -> Integer.parseInt(line.replaceAll(".* records=(\\d+) .*", "$1")))
                         .sum())
                 .isEqualTo(3);
-        assertThat(lines).anyMatch(line -> line.endsWith("tasks=1 waiting.for={PAUSED=1}"));
+        assertThat(lines).anyMatch(line -> line.endsWith("tasks=1 waiting.for={PAUSED=1} role=production"));
     }
 
     @Test

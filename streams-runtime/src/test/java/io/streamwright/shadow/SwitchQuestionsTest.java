@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
+import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -103,6 +105,30 @@ final class SwitchQuestionsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void processorMayHaveHadOtherRecords_asksUntilTheShadowHasANewSavepoint(boolean beginsLate) {
+        Consumer<StreamsBuilder> code = builder -> failing(builder.addStateStore(TIMERS.builder()).stream(
+                        "in", Consumed.with(beginsLate ? AutoOffsetReset.latest() : AutoOffsetReset.earliest())))
+                .process(Batches::new, TIMERS.name())
+                .to("out");
+        startOriginal(code, 1);
+        startShadow(code);
+        write(2);
+        if (!beginsLate) {
+            write(BAD);
+            replay(original);
+            replay(shadow);
+        }
+        assertAsks("wall-clock", "may hold other records back");
+
+        shadow.stop(false);
+        shadow.savepoints().restore(save(), RestoreOptions.defaults().overwriting());
+        startShadow(code);
+
+        run(tool());
+    }
+
     @Test
     void unnamedSumIsRenumberedAfterTheSavepoint_asksAlsoAfterARestart() {
         startOriginal(sums(in -> in), 111);
@@ -157,6 +183,21 @@ final class SwitchQuestionsTest {
         write(BAD);
         replay(original);
         assertAsks("dead-letters", "the shadow has skipped 1");
+
+        replay(shadow);
+        run(tool());
+        write(1000);
+
+        assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void shadowSkipsARecordAndGetsALaterSavepoint_itsReplayAddsNothing() {
+        startOriginal(sums(in -> in.peek((key, value) -> {})), 11, BAD);
+        startShadow(sums(this::failing));
+        shadow.stop(false);
+        shadow.savepoints().restore(save(), RestoreOptions.defaults().overwriting());
+        startShadow(sums(this::failing));
 
         replay(shadow);
         run(tool());

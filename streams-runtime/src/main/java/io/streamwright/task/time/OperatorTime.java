@@ -21,6 +21,9 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
     /** The name of a hash of the stores of a task's user processors, which may hold records back. Absent if there are none. */
     public static final String USER_STORES = "cut/user-stores";
 
+    /** The name of an entry that marks an input whose reset policy may have passed over records. */
+    public static final String LATE_START = "cut/late-start";
+
     /** Compact metadata has one page of this many operators. The id of the drain selects it, so successive ids show them all. */
     static final int PER_PAGE = 5;
 
