@@ -17,6 +17,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.TableJoined;
 import io.streamwright.log.Logs;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
@@ -370,6 +371,22 @@ final class ReplayAfterChangeTest {
         assertThat(warnings)
                 .filteredOn(warning -> warning.contains("no longer reads topic app-all-repartition"))
                 .hasSize(1);
+    }
+
+    @Test
+    void rowIsSkippedWhileAJoinWithoutAStoreIsFilled_warningNamesTheOutput() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.table("in", Materialized.as("rows"));
+        harness.write("in", "ann", "100");
+        run(builder.build(settings));
+        builder = new StreamsBuilder();
+        KTable<String, String> rows = builder.table("in", Materialized.as("rows"));
+        rows.leftJoin(rows, (String row) -> checked("extractor", row), (left, right) -> left, TableJoined.as("joined"))
+                .toStream()
+                .to("out");
+        broken = "extractor";
+
+        assertThat(loggedBy("TaskSkips", builder.build(settings))).anyMatch(line -> line.contains("topics [out]"));
     }
 
     private List<String> loggedBy(String logger, Topology topology) {

@@ -117,7 +117,7 @@ final class TaskSkips implements SkipImpact {
         Lack lack = lackAfter(at, facts);
         reportOutdated(lack.outdated);
         if (facts.emission()
-                .map(result -> feed.updates().tables.ofNode(result.node()))
+                .filter(result -> feed.updates().carriesUpdates(result.node()))
                 .isPresent()) {
             reportOutputs(feed.updates().outputsFrom(stoppedAt(at, facts.emission())));
         }
@@ -192,7 +192,8 @@ final class TaskSkips implements SkipImpact {
     private void reportOutputs(List<String> topics) {
         if (reportedOutputs.addAll(topics)) {
             LOG.warn(
-                    "task {} has skipped an update of a table, which no replay gives to topics {}. They lack it until the row is written again (logged once)",
+                    "task {} has skipped an update of a table, which no replay gives to topics {}."
+                            + " They lack each skipped update until its row is written again (logged once)",
                     task.context().environment().taskId(),
                     topics);
         }

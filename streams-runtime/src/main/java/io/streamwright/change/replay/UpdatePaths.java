@@ -28,6 +28,15 @@ final class UpdatePaths {
         this.flow = new Flow(topology);
     }
 
+    /** Returns whether a node is a table's, or takes a table's updates to or from a repartition topic. */
+    boolean carriesUpdates(String node) {
+        return tables.ofNode(node) != null
+                || tables.all().stream()
+                        .flatMap(table -> table.topics().stream())
+                        .anyMatch(way ->
+                                way.sender().equals(node) || way.readers().containsValue(node));
+    }
+
     /** Returns the tables with a store, from a node on, that derive from the updates which pass it. */
     List<TableOperator> derivedFrom(String node) {
         return reachedFrom(node).stream()
