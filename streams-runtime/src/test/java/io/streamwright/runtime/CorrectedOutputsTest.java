@@ -16,6 +16,7 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -30,6 +31,7 @@ import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
@@ -48,6 +50,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -437,14 +440,20 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void filterAfterARestoreUnderANewId_noWarningAboutAnEarlierRelease() {
+        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
+        run(positive, "b=0");
+        forgetOutputs(store -> store);
+
+        run(positive);
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
     void filterAfterAReleaseThatRecordedNoOperators_warnsAtTheFirstStart() {
         run(ORDERS, "b=0");
-        try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
-            new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
-                    .updateIfNeeded(recorded -> new Deployment(
-                            recorded.stores(),
-                            Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
-        }
+        forgetOutputs(SimulatedSavepoint::ofEarlierRelease);
         View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
 
         run(positive);
@@ -506,6 +515,15 @@ final class CorrectedOutputsTest {
         run(view, "o2=2");
         write("orders", "o2=");
         return backup;
+    }
+
+    private void forgetOutputs(UnaryOperator<StoreRecord> description) {
+        try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
+            new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
+                    .updateIfNeeded(recorded -> new Deployment(
+                            Maps.transformValues(recorded.stores(), description::apply),
+                            Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
+        }
     }
 
     private Savepoint save() {

@@ -26,11 +26,14 @@ public final class SimulatedSavepoint {
         Manifest manifest = savepoint.manifest.withSourceRows(Map.of());
         for (Map.Entry<String, StoreRecord> store :
                 savepoint.manifest.deployment().entrySet()) {
-            String lines =
-                    new String(store.getValue().toBytes(), StandardCharsets.UTF_8).replaceAll("note.needs=.*\n", "");
-            manifest = manifest.with(store.getKey(), StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8)));
+            manifest = manifest.with(store.getKey(), ofEarlierRelease(store.getValue()));
         }
         return new Savepoint(savepoint.directory(), manifest);
+    }
+
+    public static StoreRecord ofEarlierRelease(StoreRecord store) {
+        String lines = new String(store.toBytes(), StandardCharsets.UTF_8).replaceAll("note.needs=.*\n", "");
+        return StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the kinds of the stores that have rows in a savepoint. */

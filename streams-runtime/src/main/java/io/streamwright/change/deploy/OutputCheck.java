@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.fill.FillPlan;
+import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -151,7 +152,8 @@ final class OutputCheck {
         Set<String> added =
                 Sets.filter(now.stores(), store -> !isInUse(before.stores().get(store)));
         if (removed.isEmpty() || added.isEmpty()) {
-            if (!writers.isEmpty() && path.mayOmitKeys()) {
+            // A restore under a new id leaves no outputs recorded either, but has said that it corrects none.
+            if (InputReaders.areOfEarlierRelease(writers) && path.mayOmitKeys()) {
                 report.warning("output " + name + " keeps outdated rows if this deployment has changed the operators "
                         + now.steps()
                         + " before it, which the earlier release did not record. If they are unchanged, nothing is to be done. "
