@@ -1,5 +1,7 @@
 package io.streamwright.savepoint;
 
+import com.google.common.collect.Sets;
+import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -43,10 +45,15 @@ record RecordsUnderway(StoreImage target) {
                 holders.add("the unread records of topic " + topic.name());
             }
         }
+        // A processor may also write to the store, from an input that its table does not need.
+        Set<String> origins = Sets.union(
+                InputReaders.notedIn(target.description()).keySet(),
+                followsOtherTasks ? target.description().sources() : inputs);
         for (String name : manifest.changelogs().keySet()) {
             StoreImage other = StoreImage.of(target.directory(), manifest, name);
             boolean mayBeUpstream = !name.equals(target.name())
                     && !other.description().isOrphaned()
+                    && mayComeFrom(other.description(), origins)
                     && (followsOtherTasks || !Collections.disjoint(inputs, inputsOf(other.description())));
             if (mayBeUpstream && manifest.edits().containsKey(name)) {
                 holders.add("the forwarded edits of store " + name);
@@ -55,6 +62,12 @@ record RecordsUnderway(StoreImage target) {
             }
         }
         return holders;
+    }
+
+    /** A store that feeds another passes its inputs on to it. Empty sets are unknown. */
+    private static boolean mayComeFrom(StoreRecord store, Set<String> origins) {
+        Set<String> own = InputReaders.notedIn(store).keySet();
+        return own.isEmpty() || origins.isEmpty() || !Collections.disjoint(own, origins);
     }
 
     private static Set<String> inputsOf(StoreRecord store) {

@@ -14,6 +14,7 @@ import io.streamwright.kstream.Async;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -447,6 +448,26 @@ final class ForwardedEditsTest {
                     .singleElement()
                     .asString()
                     .contains("store total", "forwarded edits of store sums");
+        });
+    }
+
+    @Test
+    void tablesOfAnotherInputAreEditedBesideAForwardedEdit_noWarning() throws InterruptedException {
+        harness.createTopic("other", 2);
+        var builder = new StreamsBuilder();
+        KStream<String, String> input = builder.stream("in");
+        Table.CACHED.of(input.groupByKey());
+        input.join(builder.<String, String>stream("other").toTable(Materialized.as("rates")), ForwardedEditsTest::add)
+                .to("out");
+        harness.createTopic("third", 2);
+        addTotal(builder.<String, String>table("third"), () -> {});
+        run(builder.build());
+
+        edit(save(), edit -> {
+            edit.put(SUMS, "ann", "900");
+            edit.put(TOTAL, "all", "923");
+            edit.forwarding(true).put(new SavedStore<>("rates", Serdes.String(), Serdes.String()), "ann", "2");
+            assertThat(edit.warnings()).noneMatch(line -> line.contains("may still get"));
         });
     }
 

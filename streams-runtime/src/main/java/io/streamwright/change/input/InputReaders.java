@@ -91,7 +91,8 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
                 && inUse.stream().noneMatch(store -> store.notes().containsKey(NOTE));
     }
 
-    private static Map<String, InputUse> notedIn(StoreRecord store) {
+    /** Returns the inputs from which a store is computed; none if an earlier release has described it. */
+    public static Map<String, InputUse> notedIn(StoreRecord store) {
         return Maps.transformValues(
                 Splitter.on(',')
                         .omitEmptyStrings()
