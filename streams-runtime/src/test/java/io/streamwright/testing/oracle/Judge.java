@@ -83,9 +83,11 @@ final class Judge {
     }
 
     /** Returns an action that takes the notices about the state back to the present ones. */
-    Runnable forShadow(boolean fromSavepoint) { return stores.forShadow(fromSavepoint); }
+    Runnable forShadow(boolean fromSavepoint) {
+        return stores.forShadow(fromSavepoint);
+    }
 
-Runnable backUp() {
+    Runnable backUp() {
         return stores.backUp();
     }
 
@@ -149,7 +151,7 @@ Runnable backUp() {
             long offset = last == null ? -1 : last.offset();
             if (!Workload.isTick(key)
                     && !Objects.equals(value, expected.get(key))
-                    && !outputs.excuses(view.output(), offset)) {
+                    && !outputs.excuses(view.output(), last)) {
                 requireExcuse(
                         view,
                         OUTPUTS,

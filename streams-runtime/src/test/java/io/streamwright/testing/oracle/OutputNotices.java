@@ -1,7 +1,10 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Sets;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.runtime.SimulatedApp;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,13 +38,26 @@ final class OutputNotices {
         return notices.stream().anyMatch(notice -> notice.topic.equals(topic));
     }
 
-    /** Returns whether a key may be wrong, given the offset of its last record, or -1 if it has none. */
-    boolean excuses(String topic, long offset) {
+    /** Returns whether a key may be wrong, given its last record, or null if it has none. */
+    boolean excuses(String topic, LogRecord last) {
         Optional<Excuse> excuse = notices.stream()
-                .filter(notice -> notice.topic.equals(topic) && offset < notice.endOffset)
+                .filter(notice -> notice.topic.equals(topic))
+                .filter(notice -> last == null
+                        || last.offset() < notice.endOffset
+                        || (notice.kind == Excuse.UPDATE_WITHOUT_REPLAY && precedesSkip(last)))
                 .map(Notice::kind)
                 .findFirst();
         excuse.ifPresent(tally::excuse);
         return excuse.isPresent();
+    }
+
+    /** A task warns only of its first skip, and older results may then still be on their way. The dead letters name the rows. */
+    private boolean precedesSkip(LogRecord result) {
+        return app.committedRecords(FailingRecords.TOPIC).stream().anyMatch(deadLetter -> {
+            var headers = new DeadLetterHeaders(deadLetter.headers());
+            return headers.text(DeadLetterHeaders.FAILED).equals("derived")
+                    && headers.text(DeadLetterHeaders.KEY).equals(new String(result.key(), StandardCharsets.UTF_8))
+                    && deadLetter.timestamp() > result.timestamp();
+        });
     }
 }
