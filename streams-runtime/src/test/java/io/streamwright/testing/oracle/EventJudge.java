@@ -158,9 +158,7 @@ final class EventJudge {
         output.all().forEach(record -> latest.put(SimulatedApp.decode(record).key(), record));
         latest.forEach((key, last) -> {
             Long value = SimulatedApp.decode(last).value();
-            if (generated.isRow(key)
-                    && !Objects.equals(value, rows.get(key))
-                    && !notices.excuses(Draft.OUTPUT, last.offset())) {
+            if (generated.isRow(key) && !Objects.equals(value, rows.get(key)) && !notices.excuses(Draft.OUTPUT, last)) {
                 throw new Violation(
                         Judge.OUTPUTS,
                         "it has " + key + "=" + value + " at offset " + last.offset() + ", not " + rows.get(key));
