@@ -383,6 +383,24 @@ final class ShadowTest {
     }
 
     @Test
+    @Tag("slow")
+    void originalWasRescaledUnderAFormerId_shadowNeedsASavepoint() throws InterruptedException {
+        harness.write("in", "a", "1", "b", "1", "c", "1", "d", "1", "e", "1");
+        harness.runToEnd(concatenating());
+        Savepoints.of(harness.settings()).rescale(Rescaling.to(6), directory.resolve("rescale"));
+        restore(save(), "application.id", "moved");
+        harness.runToEnd(concatenating(), "application.id", "moved");
+
+        assertRefused(
+                concatenating(),
+                "a rescale has spread the keys of input in",
+                "application.id",
+                "next",
+                "shadow.of",
+                "moved");
+    }
+
+    @Test
     void liveApplication_cannotBecomeAShadow_andStillRuns() throws InterruptedException {
         harness.write("in", "a", "1");
         harness.runToEnd(concatenating());

@@ -3,6 +3,7 @@ package io.streamwright.change.shadow;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -15,7 +16,6 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.GrownInput;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
@@ -34,6 +34,7 @@ import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -231,7 +233,14 @@ public final class ShadowStart {
                     + " would lack the rows from before its offsets. Start from the beginning");
         }
         if (!topology.stores().isEmpty()) {
-            ofOriginal.events().grownInputs().forEach(grown -> checkGrowth(grown, starts));
+            ofOriginal
+                    .events()
+                    .grownInputs()
+                    .forEach(grown -> checkGrowth(
+                            grown.topic(), number -> Iterables.get(grown.endOffsets(), number, 0L), starts));
+            if (!areOfTasks(offsets)) {
+                grownUnderFormerIds(ofOriginal).forEach(topic -> checkGrowth(topic, any -> Long.MAX_VALUE, starts));
+            }
         }
         Map<TopicPartition, Long> ends = new HashMap<>(
                 topics.endOffsets(partitionsOf(Sets.union(outputs, Sets.filter(topics.names(), names::isCopy)))));
@@ -274,30 +283,42 @@ public final class ShadowStart {
         return Sets.difference(layout.inputPartitions(any -> true).keySet(), ShadowTopics.writtenFor(topology, config));
     }
 
+    /** A move or a switch leaves the history behind. The stores' descriptions still name the rescaled inputs, but no offsets. */
+    private static Set<String> grownUnderFormerIds(DeploymentImage image) {
+        Set<String> grown = new TreeSet<>();
+        image.deployment()
+                .stores()
+                .values()
+                .forEach(store -> grown.addAll(store.grown().keySet()));
+        image.events().grownInputs().forEach(known -> grown.remove(known.topic()));
+        return grown;
+    }
+
     /** Refuses to read a record from before a rescale that is no longer in the partition of its key. */
-    private void checkGrowth(GrownInput grown, Map<TopicPartition, Long> starts) {
-        String topic = grown.topic();
+    private void checkGrowth(String topic, IntToLongFunction formerEnds, Map<TopicPartition, Long> starts) {
         if (config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG).contains(topic)) {
             return;
         }
         Map<TopicPartition, Long> ends = topics.stableOffsets(
                 Sets.filter(starts.keySet(), input -> input.topic().equals(topic)));
-        ends.forEach((input, end) -> {
-            long formerEnd = Math.min(end, Iterables.get(grown.endOffsets(), input.partition(), 0L));
-            if (!CommittedScan.scan(
-                    log,
-                    input,
-                    requireNonNull(starts.get(input)),
-                    formerEnd,
-                    record -> record.offset() >= formerEnd
-                            || record.key() == null
-                            || KeyPartitioner.partition(record.key(), ends.size()) == input.partition())) {
-                throw refusal("a rescale has spread the keys of input " + topic
-                        + " over partitions. Start from a savepoint from after the rescale."
-                        + " If neither the partition nor the order of a key's records matters, list the topic in "
-                        + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
-            }
-        });
+        // The first partitions are the old ones, where a scan ends soonest.
+        ImmutableSortedMap.copyOf(ends, Comparator.comparingInt(TopicPartition::partition))
+                .forEach((input, end) -> {
+                    long formerEnd = Math.min(end, formerEnds.applyAsLong(input.partition()));
+                    if (!CommittedScan.scan(
+                            log,
+                            input,
+                            requireNonNull(starts.get(input)),
+                            formerEnd,
+                            record -> record.offset() >= formerEnd
+                                    || record.key() == null
+                                    || KeyPartitioner.partition(record.key(), ends.size()) == input.partition())) {
+                        throw refusal("a rescale has spread the keys of input " + topic
+                                + " over partitions. Start from a savepoint from after the rescale."
+                                + " If neither the partition nor the order of a key's records matters, list the topic in "
+                                + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
+                    }
+                });
     }
 
     private List<TopicPartition> partitionsOf(Set<String> wanted) {
