@@ -338,11 +338,17 @@ final class StreamApplication implements Application {
     private void finishTrade(Shop present, BooleanSupplier replay) {
         present.setFixed(true);
         startIfStopped();
+        int deadLetters = app.committedRecords(FailingRecords.TOPIC).size();
         verify(replay.getAsBoolean());
         present.trade(choices.dice("during the replay"));
         pauseProducers();
         rescales.stopAtLagZero(false);
         run.startProducers(rescales.partitions());
+        if (app.committedRecords(FailingRecords.TOPIC).size() > deadLetters) {
+            note("records that failed before the fix were committed after the replay began");
+            finishTrade(present, replay);
+            return;
+        }
         app.cluster().expire(app.id() + "-");
         app.instances().forEach(SimulatedInstance::loseDisk);
         present.touchEachRow();
