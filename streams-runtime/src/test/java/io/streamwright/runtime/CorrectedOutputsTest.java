@@ -50,6 +50,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -428,6 +429,25 @@ final class CorrectedOutputsTest {
 
         assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(inner)))
                 .anyMatch(line -> line.contains("store joined keeps its rows"));
+    }
+
+    @Test
+    void sameCodeStartsDuringTheFillOfAReturnedOutput_keepsTheCorrections() {
+        View joined = (orders, others) -> to(orders.leftJoin(orders.mapValues(product -> product), Long::sum));
+        run(joined, "a=1");
+        run((orders, others) -> orders.toStream().foreach((order, product) -> {}), "a=2");
+        Supplier<Deployment> recorded =
+                () -> SimulatedImage.of(app.cluster(), "app").deployment();
+        app.deploy(build(joined));
+        app.interruptWhen(() -> recorded.get().fill().isPresent() || app.elapsedMs() > 60_000);
+        app.stop(true);
+        Entry.Corrections first = recorded.get().corrections();
+        assertThat(first.all()).isNotEmpty();
+
+        app.deploy(build(joined));
+
+        app.interruptWhen(() -> !recorded.get().corrections().equals(first) || app.elapsedMs() > 60_000);
+        assertThat(recorded.get().corrections()).isEqualTo(Entry.Corrections.NONE);
     }
 
     @Test

@@ -181,6 +181,9 @@ final class OutputCheck {
     }
 
     private void compare(String name, OutputPath path, TableOutput former, TableOutput now) {
+        if (fill.id() == Fill.NONE.id() && now.with(true, former.isOutdated()).equals(former)) {
+            return; // other instances may already follow what the first one has decided
+        }
         if (!former.keyFormat().equals(now.keyFormat())) {
             warn(name, "its key serializer has changed, and no update replaces a row whose key had other bytes");
         }
