@@ -86,7 +86,7 @@ public final class Partition {
         openById.clear();
     }
 
-    long startOffset() {
+    public long startOffset() {
         return startOffset;
     }
 

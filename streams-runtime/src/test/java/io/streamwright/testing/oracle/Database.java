@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
@@ -34,6 +35,9 @@ final class Database {
     private final List<Table> tables = new ArrayList<>();
 
     private boolean mayForget = true;
+
+    /** The writes whose offsets are those of a topic from before the last restore, each with whether its task had committed it. */
+    private Map<Written, Boolean> restored = Map.of();
 
     private enum Fault {
         REFUSES,
@@ -93,14 +97,19 @@ final class Database {
         String id = app.id();
         Map<TopicPartition, OffsetAndMetadata> committed = Map.copyOf(app.committedOffsets());
         Map<Table, List<Written>> backups = Maps.toMap(tables, table -> List.copyOf(table.history));
-        Predicate<Written> isKept = written -> app.id().equals(id)
-                || !written.partition.topic().startsWith(id + "-")
-                || written.position.offset()
-                        <= committed
-                                .getOrDefault(written.partition, new OffsetAndMetadata(0))
-                                .offset();
+        Map<Written, Boolean> isCommitted = Maps.toMap(Iterables.concat(backups.values()), written -> {
+            long offset = committed
+                    .getOrDefault(written.partition, new OffsetAndMetadata(0))
+                    .offset();
+            return restored.containsKey(written)
+                    ? restored.get(written) || offset > 0
+                    : written.position.offset() <= offset;
+        });
+        Predicate<Written> isKept = written ->
+                app.id().equals(id) || !written.partition.topic().startsWith(id + "-") || isCommitted.get(written);
         return () -> {
             stopForgetting();
+            restored = isCommitted;
             backups.forEach((table, history) ->
                     table.goBack(history.stream().filter(isKept).toList()));
         };

@@ -36,8 +36,6 @@ final class Rescales {
     private final List<Workload> workloads;
 
     private int done;
-    /** The repartition topics that the generator has given the size of the inputs, so that they can be joined with those. */
-    private Set<String> sized = Set.of();
 
     Rescales(Choices choices, Application application, Workload first) {
         this.choices = choices;
@@ -70,12 +68,12 @@ final class Rescales {
     }
 
     /** Takes a running application whose producers have stopped, and returns whether the command was done. */
-    boolean grow(Dice dice, Predicate<Rescaling> command) {
+    boolean grow(Blueprint code, Dice dice, Predicate<Rescaling> command) {
         boolean crashes = dice.oneIn(2);
         for (int stops = 1; ; stops++) {
             stopAtLagZero(crashes);
             try {
-                return growTo(workloads.get(done + 1).partitions(), command);
+                return growTo(code, workloads.get(done + 1).partitions(), command);
             } catch (SavepointException refusal) {
                 if (!asksToRun(refusal) || stops == MAX_STOPS) {
                     throw refusal;
@@ -86,9 +84,9 @@ final class Rescales {
         }
     }
 
-    private boolean growTo(int count, Predicate<Rescaling> command) {
+    private boolean growTo(Blueprint code, int count, Predicate<Rescaling> command) {
         Collection<StoreNode> stores = app.blueprint().stores().values();
-        Rescaling rescaling = Rescaling.to(count).onlyTopics(growing());
+        Rescaling rescaling = Rescaling.to(count).onlyTopics(growing(sizedIn(code)));
         for (StoreNode store : stores) {
             rescaling = store.sourceAsChangelog().isPresent() ? rescaling.accepting(store.name()) : rescaling;
             // The results of these timers are repartitioned before any operator needs their keys.
@@ -108,7 +106,7 @@ final class Rescales {
         return true;
     }
 
-    private List<String> growing() {
+    private List<String> growing(Set<String> sized) {
         String prefix = app.id() + "-";
 
         return inputs().map(TopicPartition::topic)
@@ -149,15 +147,20 @@ final class Rescales {
 
     /** Returns the version that starts next, for the present partitions. */
     Blueprint adapt(Blueprint original) {
-        sized = Maps.filterValues(
+        return hasGrown() ? withPartitions(original, partitions()) : original;
+    }
+
+    /** Returns the repartition topics that the generator has given the size of the inputs, so that they can be joined with those. */
+    private Set<String> sizedIn(Blueprint original) {
+        return Maps.filterValues(
                         original.repartitionTopics(),
                         topic ->
                                 topic.partitions().orElse(0) == workloads.get(0).partitions())
                 .keySet();
-        return hasGrown() ? withPartitions(original, partitions()) : original;
     }
 
     private Blueprint withPartitions(Blueprint original, int count) {
+        Set<String> sized = sizedIn(original);
         return new Blueprint(
                 original.subTopologies(),
                 original.globals(),

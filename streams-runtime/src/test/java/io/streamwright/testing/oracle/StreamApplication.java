@@ -284,7 +284,7 @@ final class StreamApplication implements Application {
     public boolean rescale(Step step, Predicate<Rescaling> command) {
         generated.database().stopForgetting();
         pauseProducers();
-        boolean isDone = rescales.grow(step.dice(), command);
+        boolean isDone = rescales.grow(code, step.dice(), command);
         run.startProducers(rescales.partitions());
         return isDone;
     }

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
@@ -113,10 +114,11 @@ final class SwitchAudit {
                 && !partition.equals(app.cluster().offsetsPartition().name());
     }
 
+    /** Nobody can read the records that the brokers have removed. */
     private boolean passesOriginal(TopicPartition input, long offset) {
-        long limit = readByOriginal.getOrDefault(input, 0L);
-        return offset > limit
-                && !original.cluster().partition(input).committed(limit, offset).isEmpty();
+        Partition partition = original.cluster().partition(input);
+        long limit = Math.max(partition.startOffset(), readByOriginal.getOrDefault(input, 0L));
+        return partition.read(limit, 1).records().stream().anyMatch(next -> next.offset() < offset);
     }
 
     private String describe(Transaction transaction) {
