@@ -133,7 +133,9 @@ final class StartTopics {
                 services.clock().sleep(MISSING_TOPIC_BACKOFF_MS);
             } catch (MisconfiguredInternalTopicException | TopologyException misfit) {
                 // an unfinished rescale has grown only some topics
-                RepairMark.refuseStart(log.topics(), applicationId, Deployment.EMPTY);
+                steps.run(
+                        "look for an unfinished command",
+                        () -> RepairMark.refuseStart(log.topics(), applicationId, Deployment.EMPTY));
                 throw misfit;
             }
         }
