@@ -104,8 +104,8 @@ enum Feature {
     LIFETIME(1),
     /** The lifetime also has the actions of {@link Switches}, and at least one switch. It is not among {@code all}. */
     SWITCHES(1),
-/** The streams of a switch have {@link Batches}. */
-BATCHES(4),
+    /** The streams of a switch have {@link Batches}. */
+    BATCHES(4),
 
     // ---- parts of a lifetime
 

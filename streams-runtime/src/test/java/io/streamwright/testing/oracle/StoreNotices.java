@@ -1,7 +1,7 @@
 package io.streamwright.testing.oracle;
 
-import java.util.ArrayList;
 import io.streamwright.TopologyDescription;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class StoreNotices {
     private final Tally tally;
-private final List<Notice> heard = new ArrayList<>();
+    private final List<Notice> heard = new ArrayList<>();
 
     private Set<Notice> notices = new LinkedHashSet<>();
     /** The version that has last run on the present state. */
@@ -34,13 +34,17 @@ private final List<Notice> heard = new ArrayList<>();
 
     void hear(Excuse kind, Set<String> subjects) {
         for (String subject : subjects) {
-            add(new Notice(kind, ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", "")));
+            add(new Notice(
+                    kind, ApplicationIds.replacePrefix(subject, "").replaceAll("-(changelog|repartition)$", "")));
         }
     }
 
-    private void add(Notice notice) { notices.add(notice); heard.add(notice); }
+    private void add(Notice notice) {
+        notices.add(notice);
+        heard.add(notice);
+    }
 
-/** Follows a start, whose warnings can name the stores of either version. */
+    /** Follows a start, whose warnings can name the stores of either version. */
     void deployed(Version next, TopologyDescription description) {
         Map<String, String> nextOwners = new HashMap<>();
         next.views()
@@ -106,14 +110,18 @@ private final List<Notice> heard = new ArrayList<>();
         };
     }
 
-/** Returns the action that leaves the notices of a shadow which begins now. Later warnings of tasks do not say whose they are. */
-Runnable forShadow(boolean fromSavepoint) {
-Runnable first = fromSavepoint ? backUp() : () -> notices = new LinkedHashSet<>();
-int earlier = heard.size();
-Set<Excuse> ofStarts = Set.of(Excuse.RENUMBERED_STORE, Excuse.UNCERTAIN_OWNER, Excuse.TOLERATED_CHANGE, Excuse.ACCEPTED_QUESTION);
-return () -> {
-first.run();
-heard.stream().skip(earlier).filter(notice -> !ofStarts.contains(notice.kind)).forEach(notices::add);
-};
-}
+    /** Returns the action that leaves the notices of a shadow which begins now. Later warnings of tasks do not say whose they are. */
+    Runnable forShadow(boolean fromSavepoint) {
+        Runnable first = fromSavepoint ? backUp() : () -> notices = new LinkedHashSet<>();
+        int earlier = heard.size();
+        Set<Excuse> ofStarts = Set.of(
+                Excuse.RENUMBERED_STORE, Excuse.UNCERTAIN_OWNER, Excuse.TOLERATED_CHANGE, Excuse.ACCEPTED_QUESTION);
+        return () -> {
+            first.run();
+            heard.stream()
+                    .skip(earlier)
+                    .filter(notice -> !ofStarts.contains(notice.kind))
+                    .forEach(notices::add);
+        };
+    }
 }

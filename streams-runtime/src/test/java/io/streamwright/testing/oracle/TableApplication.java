@@ -506,7 +506,7 @@ final class TableApplication implements Application {
         private final SimulatedApp side;
         private final Disturbances faults;
         private final Consumer<Version> rows;
-private final Runnable notices;
+        private final Runnable notices;
         private final List<Version> inherited;
         /** The version of its savepoint, and those that it has started since. */
         private final List<Version> own = new ArrayList<>();
@@ -514,7 +514,8 @@ private final Runnable notices;
         Shadow(String id, boolean fromSavepoint) {
             side = app.addApplication(id, topologyOf(code), Switches.settingsOfShadow(app));
             faults = new Disturbances(choices, side, exposure, bystanders, 0);
-            rows = bases.forShadow(fromSavepoint);notices = judge.forShadow(fromSavepoint);
+            rows = bases.forShadow(fromSavepoint);
+            notices = judge.forShadow(fromSavepoint);
             inherited = fromSavepoint ? List.copyOf(lineage) : List.of();
             if (fromSavepoint) {
                 own.add(code);
@@ -602,7 +603,8 @@ private final Runnable notices;
 
         @Override
         public void tookOver(SwitchAttempts attempts) {
-            rows.accept(version());notices.run();
+            rows.accept(version());
+            notices.run();
             stores.forgetTasks();
             lineage = new ArrayList<>(inherited);
             lineage.addAll(own);
