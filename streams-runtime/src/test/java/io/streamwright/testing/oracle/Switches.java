@@ -30,6 +30,9 @@ final class Switches implements AutoCloseable {
     static final String NO_NEEDLESS_QUESTION =
             "a switch asks or warns only where the code or an earlier action gives a reason";
 
+    /** Longer than a transaction may stay open. */
+    private static final long LAST_COMMIT_MS = 15_000;
+
     private final Choices choices;
     private final Application application;
     private final SimulatedApp app;
@@ -216,8 +219,7 @@ final class Switches implements AutoCloseable {
         if (!attempt(step, shadow::tolerates)) {
             tally.meet(Situation.SWITCH_DECLINED);
             if (application.allows(Action.REPLAY) && hasTaken(Action.SKIP, Action.REPLAY)) {
-                application.replay(repairs::replay);
-                app.awaitReplays();
+                replayAll();
             }
             startOver(step);
             // The dead letters that still wait are those that no replay takes.
@@ -226,6 +228,17 @@ final class Switches implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** A record that has failed before the fix can get its dead letter after the replay has begun. */
+    private void replayAll() {
+        int deadLetters;
+        do {
+            deadLetters = app.committedRecords(FailingRecords.TOPIC).size();
+            application.replay(repairs::replay);
+            app.awaitReplays();
+            app.runFor(LAST_COMMIT_MS);
+        } while (app.committedRecords(FailingRecords.TOPIC).size() > deadLetters);
     }
 
     private boolean attempt(Step step, Predicate<String> accepts) {
