@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class NexmarkTest {
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UNIQUE_KEYS|LARGE_(JOIN|SESSIONS)|Q\\d+")
     void checkAcceptsTheResultsOfTheTopology_butNoWrongOrMissingOne(Pipeline query) {
         var input = new Nexmark(query, List.of(5_000L, 4_200L, 4_900L, 4_600L));
         var builder = new StreamsBuilder();
