@@ -19,7 +19,7 @@
         </license>
     </licenses>
 
-    <!-- The releaser supplies these values; see docs/releasing.md. -->
+    <!-- The releaser supplies these values; see docs/internals/releasing.md. -->
     <url>${release.url}</url>
     <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
         <url>${release.url}</url>
@@ -76,7 +76,7 @@
         <uplot.version>1.6.30</uplot.version>
         <xbase.version>2.36.0</xbase.version>
 
-        <!-- The oldest versions that an application's BOM may choose; see docs/environments.md. -->
+        <!-- The oldest versions that an application's BOM may choose; see docs/start/environments.md. -->
         <kafka.oldest.version>3.9.1</kafka.oldest.version>
         <guava.oldest.version>30.1-jre</guava.oldest.version>
         <slf4j.oldest.version>1.7.36</slf4j.oldest.version>
@@ -518,15 +518,15 @@
                                     <rules>
                                         <requireProperty>
                                             <property>release.url</property>
-                                            <message>Set -Drelease.url; see docs/releasing.md.</message>
+                                            <message>Set -Drelease.url; see docs/internals/releasing.md.</message>
                                         </requireProperty>
                                         <requireProperty>
                                             <property>release.developer</property>
-                                            <message>Set -Drelease.developer; see docs/releasing.md.</message>
+                                            <message>Set -Drelease.developer; see docs/internals/releasing.md.</message>
                                         </requireProperty>
                                         <requireProperty>
                                             <property>release.email</property>
-                                            <message>Set -Drelease.email; see docs/releasing.md.</message>
+                                            <message>Set -Drelease.email; see docs/internals/releasing.md.</message>
                                         </requireProperty>
                                     </rules>
                                 </configuration>

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of {@code docs/settings.md} from the definitions. */
+/** Generates the tables of {@code docs/reference/settings.md} from the definitions. */
 final class SettingsReferenceTest {
-    private static final Path PAGE = Path.of("../docs/settings.md");
+    private static final Path PAGE = Path.of("../docs/reference/settings.md");
     private static final String COMMAND = "mvn test -pl streams-api -Dtest=SettingsReferenceTest -Ddocs.update=true";
     private static final String MARKER = "<!-- The rest is generated: " + COMMAND + " -->\n";
     private static final Map<String, String> HEAP_DEPENDENT_DEFAULTS = Map.of(

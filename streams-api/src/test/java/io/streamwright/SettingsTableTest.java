@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Settings of Kafka Streams are known here, as they are there; docs/differences.md says where not. */
+/** Settings of Kafka Streams are known here, as they are there; docs/from-kafka-streams/differences.md says where not. */
 final class SettingsTableTest {
     private static final Map<String, ConfigDef.ConfigKey> OURS =
             StreamsConfig.configDef().configKeys();

@@ -101,7 +101,7 @@ final class ManualProgramsTest {
     @Test
     void wordCount_countsTheWordsOfItsExample() throws Exception {
         // given
-        compile(blocks(Path.of("../docs/topics.md")));
+        compile(blocks(Path.of("../docs/develop/topics.md")));
         String address = "embedded:" + directory.resolve("data");
 
         // when
@@ -138,7 +138,7 @@ final class ManualProgramsTest {
 
     @Test
     void ordersOfTheTimeExample_giveTheOutputInItsTable() throws IOException {
-        List<String[]> rows = Files.readAllLines(Path.of("../docs/time.md")).stream()
+        List<String[]> rows = Files.readAllLines(Path.of("../docs/develop/time.md")).stream()
                 .filter(line -> line.startsWith("| 12:"))
                 .map(line -> line.split(" *\\| *", -1))
                 .toList();

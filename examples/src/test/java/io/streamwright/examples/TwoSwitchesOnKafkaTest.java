@@ -50,7 +50,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A shop under load switches twice with the commands of docs/shadows.md, and takes a backup and clears up after each switch. */
+/**
+ * A shop under load switches twice with the commands of docs/change/shadows.md, and takes a backup and clears up after
+ * each switch.
+ */
 @Tag("broker")
 @EnabledIfSystemProperty(named = "two.switches", matches = "true", disabledReason = "the step shadow of the long run")
 final class TwoSwitchesOnKafkaTest {

@@ -21,7 +21,7 @@ final class TwoTerminalsTest {
 
     @Test
     void commands_areThoseOfTheManual() {
-        assertThat(Path.of("../docs/embedded-log.md")).content(UTF_8).contains(APPLICATION, CONSUME, PRODUCE);
+        assertThat(Path.of("../docs/operate/embedded-log.md")).content(UTF_8).contains(APPLICATION, CONSUME, PRODUCE);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.streamwright.bytes;
 
-/** The default limit of each large use of the heap, which the JVM sizes for its container. docs/operating.md lists them. */
+/** The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists them. */
 public enum HeapShare {
     CACHED_STATE(4),
     UNCOMMITTED_STATE(10, 64),

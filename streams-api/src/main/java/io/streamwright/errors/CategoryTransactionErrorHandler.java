@@ -175,7 +175,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         /**
          * Sets the response used once the {@link #atMost} limit, if any, is exceeded. It is always followed. Without it, the
          * response is {@link Action#SHUTDOWN_CLIENT}, unless the task finds a poison record or another way to go on: see
-         * docs/errors.md.
+         * docs/errors/errors.md.
          */
         public Rule then(TransactionErrorResponse response) {
             return new Rule(first, attempts, backoff, response);

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The table of exceptions in {@code docs/exceptions.md} is the one that the classifier goes by. */
+/** The table of exceptions in {@code docs/reference/exceptions.md} is the one that the classifier goes by. */
 class ErrorReferenceTest {
-    private static final Path DOCUMENT = Path.of("../docs/exceptions.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/exceptions.md");
     private static final String USUAL_PACKAGE = "org.apache.kafka.common.errors.";
 
     /** An exception, its categories in the two APIs, and the source. */

@@ -192,7 +192,7 @@ public final class PortSources {
         }
         manual.forEach(out::println);
         out.println(changed + " of " + files.size() + (dryRun ? " files would change" : " files changed")
-                + (manual.isEmpty() ? "" : "; change the lines above by hand, see docs/porting.md"));
+                + (manual.isEmpty() ? "" : "; change the lines above by hand, see docs/from-kafka-streams/porting.md"));
         return manual.isEmpty() ? 0 : 1;
     }
 

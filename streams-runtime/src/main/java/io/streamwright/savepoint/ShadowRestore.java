@@ -107,7 +107,7 @@ final class ShadowRestore {
                 ? Optional.empty()
                 : Optional.of("application " + names.id() + " will write to the same outputs and databases as "
                         + manifest.applicationId() + ". To run it beside that application, set shadow.of="
-                        + manifest.applicationId() + " (docs/shadows.md)");
+                        + manifest.applicationId() + " (docs/change/shadows.md)");
     }
 
     /** Keeps a shadow from making even its first start without the setting, and notes where its comparisons begin. */

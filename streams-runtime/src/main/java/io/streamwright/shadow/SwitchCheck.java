@@ -140,7 +140,7 @@ final class SwitchCheck {
         } catch (GroupMaxSizeReachedException foreign) {
             check.refuse(
                     "application " + party.id()
-                            + " runs on Kafka Streams, or another command holds its group. Kafka Streams cannot be drained: move the application under its own id (docs/migration.md)");
+                            + " runs on Kafka Streams, or another command holds its group. Kafka Streams cannot be drained: move the application under its own id (docs/from-kafka-streams/migration.md)");
         }
 
         party.readImage()
@@ -154,7 +154,7 @@ final class SwitchCheck {
                 .flatMap(topic -> SinkDefinition.readerOf(party.id(), topic).stream())
                 .forEach(sink -> check.refuse("application " + party.id() + " has the database sink " + sink
                         + ", whose position cannot be carried over. Deploy the new version under the id "
-                        + original.id() + " (docs/deployment.md)"));
+                        + original.id() + " (docs/change/deployment.md)"));
     }
 
     private List<String> warnings(Deployment recorded, Deployment own) {
@@ -172,7 +172,7 @@ final class SwitchCheck {
         shadow.deadLetterTopic
                 .filter(topic -> !shadow.isUnwritten(topic))
                 .ifPresent(topic -> lines.add("the dead letters of " + original.id() + " in " + topic
-                        + " cannot be replayed once it is retired (docs/shadows.md)"));
+                        + " cannot be replayed once it is retired (docs/change/shadows.md)"));
         return Lists.transform(lines, line -> "WARNING: " + line);
     }
 

@@ -44,9 +44,10 @@ final class ApiParityTest {
                 }
             }
         }
-        List<String> exclusions = Files.readAllLines(Path.of("../docs/porting-exclusions.txt")).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
+        List<String> exclusions =
+                Files.readAllLines(Path.of("../docs/from-kafka-streams/porting-exclusions.txt")).stream()
+                        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                        .toList();
 
         System.out.printf(
                 "API parity: %d of %d classes and members, %d exclusions%n",

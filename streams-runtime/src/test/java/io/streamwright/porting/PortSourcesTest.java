@@ -52,7 +52,9 @@ final class PortSourcesTest {
         assertThat(new String(command.getInputStream().readAllBytes(), UTF_8)).contains("1 of 1 files changed");
         assertThat(command.waitFor()).isZero();
         assertThat(file).hasContent("import io.streamwright.testing.TestRecord;");
-        assertThat(Path.of("../docs/porting.md")).content(UTF_8).contains("java streams-runtime/" + source);
+        assertThat(Path.of("../docs/from-kafka-streams/porting.md"))
+                .content(UTF_8)
+                .contains("java streams-runtime/" + source);
         assertThat(Path.of("../pom.xml")).content(UTF_8).contains("<version>" + PortSources.VERSION);
     }
 

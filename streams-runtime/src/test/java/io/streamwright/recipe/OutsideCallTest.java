@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipes of {@code docs/error-recipes.md} about calls of other services: a processor says what its error means. */
+/**
+ * Runs the recipes of {@code docs/errors/error-recipes.md} about calls of other services: a processor says what its
+ * error means.
+ */
 class OutsideCallTest {
     /** More than a search for a poison record needs to condemn one of three. */
     private static final int FAILURES = 7;

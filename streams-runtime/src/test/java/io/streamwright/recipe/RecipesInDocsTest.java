@@ -25,12 +25,12 @@ class RecipesInDocsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "errors.md, errors",
-        "error-recipes.md, .",
-        "testing.md, testing",
-        "dsl.md, dsl",
-        "calls.md, calls",
-        "processors.md, processors"
+        "errors/errors.md, errors",
+        "errors/error-recipes.md, .",
+        "develop/testing.md, testing",
+        "develop/dsl.md, dsl",
+        "develop/calls.md, calls",
+        "develop/processors.md, processors"
     })
     void everyBlockOfCode_isARecipeThatIsRun(String document, String recipes) throws IOException {
         List<String> blocks = found(BLOCK, Files.readString(DOCUMENTS.resolve(document), UTF_8));
@@ -41,12 +41,12 @@ class RecipesInDocsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "errors.md, errors",
-        "error-recipes.md, .",
-        "testing.md, testing",
-        "dsl.md, dsl",
-        "calls.md, calls",
-        "processors.md, processors"
+        "errors/errors.md, errors",
+        "errors/error-recipes.md, .",
+        "develop/testing.md, testing",
+        "develop/dsl.md, dsl",
+        "develop/calls.md, calls",
+        "develop/processors.md, processors"
     })
     void firstBlock_importsWhatTheRecipesUse(String document, String recipes) throws IOException {
         String shown = found(BLOCK, text(DOCUMENTS.resolve(document))).get(0);

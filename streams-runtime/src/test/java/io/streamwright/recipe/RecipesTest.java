@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipes of {@code docs/error-recipes.md}: each does what is said there. */
+/** Runs the recipes of {@code docs/errors/error-recipes.md}: each does what is said there. */
 class RecipesTest {
     @TempDir
     Path directory;

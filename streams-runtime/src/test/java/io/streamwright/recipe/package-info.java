@@ -1,4 +1,4 @@
-/** The recipes of {@code docs/error-recipes.md}, as they stand there, and the tests that run them. */
+/** The recipes of {@code docs/errors/error-recipes.md}, as they stand there, and the tests that run them. */
 @NullMarked
 package io.streamwright.recipe;
 

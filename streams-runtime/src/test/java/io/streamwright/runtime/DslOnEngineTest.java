@@ -59,7 +59,10 @@ final class DslOnEngineTest {
     /** A record meets the row of a global table that is there when it comes, which here is a matter of chance. */
     private static final Set<String> NOT_IN_TIME = GlobalTopologies.all().keySet();
 
-    /** They differ on purpose with the input of this test (docs/differences.md): {@code DriverDifferentialTest} compares them. */
+    /**
+     * They differ on purpose with the input of this test (docs/from-kafka-streams/differences.md):
+     * {@code DriverDifferentialTest} compares them.
+     */
     private static final Set<String> DIFFER_ON_PURPOSE = Set.of(
             "grouped table of a cogroup",
             "foreign-key joins of joins",

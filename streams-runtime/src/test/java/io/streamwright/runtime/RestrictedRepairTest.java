@@ -348,7 +348,7 @@ final class RestrictedRepairTest {
 
     @Test
     void eachQuestion_isInTheManual() throws IOException {
-        String manual = Files.readString(Path.of("../docs/repairs.md"));
+        String manual = Files.readString(Path.of("../docs/change/repairs.md"));
 
         assertThat(Question.values()).allMatch(question -> manual.contains("| `" + question.answer()));
     }

@@ -99,7 +99,7 @@ final class DriverDifferentialTest {
     }
 
     /**
-     * With caching on, tables that one record changes meet at other rows here (docs/differences.md says why), and the cache
+     * With caching on, tables that one record changes meet at other rows here (docs/from-kafka-streams/differences.md says why), and the cache
      * of Kafka Streams shows windows that its store has expired: so stores below suppressions are not compared.
      */
     static Stream<String> topologiesWithCaching() {

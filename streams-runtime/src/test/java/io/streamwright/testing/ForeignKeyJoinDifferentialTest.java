@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Foreign-key joins write the same records as in Kafka Streams, for changing and null foreign keys, tombstones and
- * disorder. The differences in docs/differences.md are accounted for, record by record.
+ * disorder. The differences in docs/from-kafka-streams/differences.md are accounted for, record by record.
  */
 @Tag("slow")
 @org.junit.jupiter.api.Tag("slow") // each engine reads only its own annotation

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         description = """
                 Each run inserts, updates and deletes orders, customers and products, and joins them ('sales-by-order').
                 Run it once, and then with --with-revenue: the new view 'revenue-by-country' includes the earlier orders.
-                The exit code is 1 if a view differs from a batch computation. See docs/deployment.md.
+                The exit code is 1 if a view differs from a batch computation. See docs/change/deployment.md.
                 """)
 public final class CdcJob extends Job {
     private static final String APPLICATION_ID = "cdc";

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
         description = """
                 Copies a file of earthquakes to the topic 'quake-lines'. Lines that are malformed or out of range go to
                 'quake-dead-letters' with their offset and the cause, in the same transaction as the results on 'quakes'
-                and 'strongest-quakes'. The exit code is 1 if a line is lost or duplicated. See docs/errors.md.
+                and 'strongest-quakes'. The exit code is 1 if a line is lost or duplicated. See docs/errors/errors.md.
                 A second run reads only the rows that were appended to the file, even if the first was killed.
                 """)
 public final class DeadLettersJob extends FileJob {

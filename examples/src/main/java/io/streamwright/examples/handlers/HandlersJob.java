@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
                 Two tasks count sensor readings on an in-memory log. One gets an error of each category, and the job prints
                 the handler's answer with the task's offset and count. The last error stops the application, which is then
                 restarted. Two more commits meet the faults of KAFKA-19999: a marker's response is lost, and the coordinator
-                restarts. The exit code is 1 unless every reading is counted once. See docs/errors.md.
+                restarts. The exit code is 1 unless every reading is counted once. See docs/errors/errors.md.
                 """)
 public final class HandlersJob extends Job {
     @Option(

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         description = """
                 Starts a service on loopback that takes 200 ms for a request and refuses every 50th. Each order gets one
                 score on 'order-scores'. Every tenth is never paid, and gets one reminder on 'order-reminders'.
-                The exit code is 1 if a result is lost or duplicated. See docs/calls.md.
+                The exit code is 1 if a result is lost or duplicated. See docs/develop/calls.md.
                 """)
 public final class OrdersJob extends Job {
     private static final Duration LATENCY = Duration.ofMillis(200);

@@ -74,7 +74,7 @@ final class InputFiles {
         }
         Path docs = home.resolve("docs");
         if (Files.isDirectory(docs)) {
-            try (Stream<Path> files = Files.list(docs)) {
+            try (Stream<Path> files = Files.walk(docs)) {
                 files.filter(file -> file.toString().endsWith(".md"))
                         .filter(Files::isReadable)
                         .sorted()

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class PrometheusTest {
     private static final String TESTS = "inspector's Prometheus tests";
-    private static final Path DASHBOARD = Path.of("..", "docs", "grafana-dashboard.json");
-    private static final Path MANUAL = Path.of("..", "docs", "operating.md");
+    private static final Path DASHBOARD = Path.of("..", "docs", "operate", "grafana-dashboard.json");
+    private static final Path MANUAL = Path.of("..", "docs", "operate", "operating.md");
     private static final String MARKUP = "<b>\"} 1\nup{\\";
     private static final String TOKEN = "token";
 

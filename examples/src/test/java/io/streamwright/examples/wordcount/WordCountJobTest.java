@@ -101,8 +101,8 @@ final class WordCountJobTest {
     @Test
     void noInput_countsTheDocumentsOfTheProject() throws IOException {
         Files.writeString(home.resolve("README.md"), "read me\n");
-        Files.createDirectory(home.resolve("docs"));
-        Files.writeString(home.resolve("docs/guide.md"), "a guide to read\n");
+        Files.createDirectories(home.resolve("docs/start"));
+        Files.writeString(home.resolve("docs/start/guide.md"), "a guide to read\n");
         Files.writeString(home.resolve("docs/picture.svg"), "not me\n");
         run();
         assertThat(counts()).isEqualTo(Map.of("read", 2L, "me", 1L, "a", 1L, "guide", 1L, "to", 1L));

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The example of docs/assignment.md. */
+/** The example of docs/operate/assignment.md. */
 public class PinnedAssignor implements TaskAssignor {
     @Override
     public TaskAssignment assign(ApplicationState application) {

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "examples/run bench",
         header = "Compares Streamwright with Kafka Streams, Apache Flink and plain Kafka clients.",
         description = """
-                Prints Markdown tables; progress goes to standard error. docs/benchmarks.md describes the method.
+                Prints Markdown tables; progress goes to standard error.
+                docs/reference/benchmarks.md describes the method.
                 """)
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);

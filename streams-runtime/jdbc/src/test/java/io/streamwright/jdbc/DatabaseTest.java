@@ -76,7 +76,7 @@ final class DatabaseTest {
     @Test
     void codeOfTheManual_isThatOfThisTest() throws IOException {
         String code = Pattern.compile("(?s)```java\n(Database .*?)```")
-                .matcher(Files.readString(Path.of("../../docs/databases.md")))
+                .matcher(Files.readString(Path.of("../../docs/develop/databases.md")))
                 .results()
                 .findFirst()
                 .orElseThrow()

@@ -42,7 +42,7 @@ final class Suppression {
         LoggerFactory.getLogger(Suppression.class)
                 .warn(
                         "this version of opentelemetry-api cannot turn off the instrumentation of Kafka's producer, which"
-                                + " then starts a new trace for each output record. Use a version that docs/tracing.md names: {}",
+                                + " then starts a new trace for each output record. Use a version that docs/operate/tracing.md names: {}",
                         failures);
     }
 }

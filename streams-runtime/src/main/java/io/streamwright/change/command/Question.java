@@ -2,7 +2,7 @@ package io.streamwright.change.command;
 
 import com.google.common.base.Ascii;
 
-/** What a command asks where it cannot tell whether a change is safe. {@code docs/repairs.md} explains each one. */
+/** What a command asks where it cannot tell whether a change is safe. {@code docs/change/repairs.md} explains each one. */
 public enum Question {
     HIDDEN_TOPICS,
     HIDDEN_GROUPS,

@@ -122,7 +122,7 @@ final class BlockedPartitions {
                     "Readers of " + partition + " have waited " + ageMs / 1_000 + " s for the transaction at offset "
                             + stableOffset
                             + ". This application cannot see whose it is, and goes on writing. If no other producer has such long"
-                            + " transactions there, see docs/kafka.md#skipped-markers");
+                            + " transactions there, see docs/operate/kafka.md#skipped-markers");
         }
         return Optional.empty();
     }

@@ -57,7 +57,7 @@ public final class FutureTimestamps {
         }
         LOG.warn(
                 "{}, far ahead of the wall clock. It advances stream time, so later records may be dropped as late."
-                        + " Set max.timestamp.ahead.ms to reject such records; docs/time.md says how to recover",
+                        + " Set max.timestamp.ahead.ms to reject such records; docs/develop/time.md says how to recover",
                 record);
         limitMs = Long.MAX_VALUE;
         return null;

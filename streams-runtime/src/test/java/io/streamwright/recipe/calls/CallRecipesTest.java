@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/calls.md} do what it says. */
+/** The examples of {@code docs/develop/calls.md} do what it says. */
 final class CallRecipesTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final KStream<String, String> orders = builder.stream("orders");

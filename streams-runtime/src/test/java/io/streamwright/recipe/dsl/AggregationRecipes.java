@@ -19,7 +19,7 @@ import io.streamwright.kstream.Windowed;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** The aggregation examples of {@code docs/dsl.md}. */
+/** The aggregation examples of {@code docs/develop/dsl.md}. */
 final class AggregationRecipes {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration GRACE = Duration.ofSeconds(10);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The examples of {@code docs/dsl.md} run, and cover every operator. */
+/** The examples of {@code docs/develop/dsl.md} run, and cover every operator. */
 final class DslGuideTest {
     private static final List<String> TOPICS = List.of("in1", "in2", "orders", "customers", "products", "prices");
 
@@ -115,7 +115,7 @@ final class DslGuideTest {
 
     @Test
     void everyOperator_isInTheGuide() throws IOException {
-        String guide = Files.readString(Path.of("../docs/dsl.md"), UTF_8);
+        String guide = Files.readString(Path.of("../docs/develop/dsl.md"), UTF_8);
         for (Class<?> type : List.of(
                 KStream.class,
                 KTable.class,
@@ -129,7 +129,7 @@ final class DslGuideTest {
                 assertThat(Pattern.compile("`[^`\\n]*\\b" + operator.getName() + "\\b")
                                 .matcher(guide)
                                 .find())
-                        .as("%s.%s in docs/dsl.md", type.getSimpleName(), operator.getName())
+                        .as("%s.%s in docs/develop/dsl.md", type.getSimpleName(), operator.getName())
                         .isTrue();
             }
         }

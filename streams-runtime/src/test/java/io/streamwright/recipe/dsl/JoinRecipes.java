@@ -10,7 +10,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.state.Stores;
 import java.time.Duration;
 
-/** The join and table examples of {@code docs/dsl.md}. */
+/** The join and table examples of {@code docs/develop/dsl.md}. */
 final class JoinRecipes {
     private JoinRecipes() {}
 

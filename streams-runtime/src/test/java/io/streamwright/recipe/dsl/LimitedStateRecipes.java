@@ -9,7 +9,7 @@ import io.streamwright.state.Stores;
 import java.time.Duration;
 import org.apache.kafka.common.utils.Bytes;
 
-/** The examples of bounded state in {@code docs/dsl.md}. */
+/** The examples of bounded state in {@code docs/develop/dsl.md}. */
 final class LimitedStateRecipes {
     private LimitedStateRecipes() {}
 

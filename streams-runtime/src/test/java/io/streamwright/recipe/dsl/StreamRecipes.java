@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** The stream examples of {@code docs/dsl.md}. */
+/** The stream examples of {@code docs/develop/dsl.md}. */
 final class StreamRecipes {
     private StreamRecipes() {}
 

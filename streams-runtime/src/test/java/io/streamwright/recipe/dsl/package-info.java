@@ -1,4 +1,4 @@
-/** The code of {@code docs/dsl.md}, as it stands there, and the tests that run it. */
+/** The code of {@code docs/develop/dsl.md}, as it stands there, and the tests that run it. */
 @NullMarked
 package io.streamwright.recipe.dsl;
 

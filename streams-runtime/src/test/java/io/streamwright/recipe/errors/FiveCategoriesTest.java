@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The handler of {@code docs/errors.md}, and the test that the page shows. */
+/** The handler of {@code docs/errors/errors.md}, and the test that the page shows. */
 final class FiveCategoriesTest {
     @ParameterizedTest
     @EnumSource

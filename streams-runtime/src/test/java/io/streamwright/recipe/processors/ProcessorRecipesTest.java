@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** The example of {@code docs/processors.md} does what it says. */
+/** The example of {@code docs/develop/processors.md} does what it says. */
 final class ProcessorRecipesTest {
     // recipe: begin
     /** Sums each customer's cart, and emits it after 30 minutes without a new item. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/testing.md}. */
+/** The examples of {@code docs/develop/testing.md}. */
 class DriverRecipesTest {
     // recipe: begin
     private TopologyTestDriver driver;

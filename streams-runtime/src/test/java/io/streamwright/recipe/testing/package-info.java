@@ -1,4 +1,4 @@
-/** The recipes of {@code docs/testing.md}, as they stand there: tests that are run. */
+/** The recipes of {@code docs/develop/testing.md}, as they stand there: tests that are run. */
 @NullMarked
 package io.streamwright.recipe.testing;
 

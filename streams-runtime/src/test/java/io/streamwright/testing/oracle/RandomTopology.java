@@ -319,7 +319,7 @@ final class RandomTopology {
         return filtersByLink;
     }
 
-    /** Returns whether it has an operator that docs/shadows.md names for the question about the wall clock. */
+    /** Returns whether it has an operator that docs/change/shadows.md names for the question about the wall clock. */
     boolean dependsOnTiming() {
         return Pattern.compile("punctuation|from a timer|wall-clock")
                         .matcher(toString())

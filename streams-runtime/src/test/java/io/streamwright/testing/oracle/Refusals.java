@@ -7,7 +7,7 @@ import io.streamwright.testing.oracle.View.Operator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The reasons for which docs/deployment.md lets a start refuse the next version. */
+/** The reasons for which docs/change/deployment.md lets a start refuse the next version. */
 record Refusals(List<Version> deployed, Version next, BaseTables bases) {
     static final String DOCUMENTED = "a deployment is refused only for a reason in the manual";
 

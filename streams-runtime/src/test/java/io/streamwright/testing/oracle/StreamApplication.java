@@ -247,7 +247,7 @@ final class StreamApplication implements Application {
         changeInput(step + "-failing");
     }
 
-    /** A sink refuses a database that has later results, so the user restores that too, as docs/databases.md says. */
+    /** A sink refuses a database that has later results, so the user restores that too, as docs/develop/databases.md says. */
     @Override
     public Runnable backUp() {
         Blueprint saved = lastRun;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Reads the ACLs that the commands in docs/kafka.md grant to the application {@code word-count}. */
+/** Reads the ACLs that the commands in docs/operate/kafka.md grant to the application {@code word-count}. */
 public final class GuideAcls {
     private static final Pattern OPERATION = Pattern.compile("--operation (\\w+)");
     private static final Pattern RESOURCE = Pattern.compile("--(topic|group|transactional-id) (\\S+)");
@@ -31,7 +31,7 @@ public final class GuideAcls {
      * @param rename gives the name of a resource for its name in the guide
      */
     public static List<AclBinding> read(Path home, String user, UnaryOperator<String> rename) {
-        try (Stream<String> guide = Files.lines(home.resolve("docs/kafka.md"))) {
+        try (Stream<String> guide = Files.lines(home.resolve("docs/operate/kafka.md"))) {
             return guide.filter(line -> line.startsWith("$allow "))
                     .flatMap(command -> OPERATION
                             .matcher(command)

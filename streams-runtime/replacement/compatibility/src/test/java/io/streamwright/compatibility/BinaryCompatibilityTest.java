@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the public and protected API of the replacement jars with that of Kafka Streams, using japicmp. */
 final class BinaryCompatibilityTest {
-    private static final Path EXCLUSIONS = Path.of("../../../docs/replacement-exclusions.txt");
+    private static final Path EXCLUSIONS = Path.of("../../../docs/from-kafka-streams/replacement-exclusions.txt");
 
     private final Set<String> breaks = new TreeSet<>();
 

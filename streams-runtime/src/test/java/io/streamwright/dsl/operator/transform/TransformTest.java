@@ -390,7 +390,7 @@ final class TransformTest {
 
     @Test
     void theirLookupThroughATransformerWithAStore_hasNoAccessToIt() {
-        // given what docs/differences.md says of the other library
+        // given what docs/from-kafka-streams/differences.md says of the other library
         org.apache.kafka.streams.StreamsBuilder theirs = new org.apache.kafka.streams.StreamsBuilder();
         theirs.addStateStore(org.apache.kafka.streams.state.Stores.keyValueStoreBuilder(
                 org.apache.kafka.streams.state.Stores.persistentKeyValueStore("counts"),
