@@ -1,10 +1,13 @@
 package io.streamwright.shadow;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
@@ -26,6 +29,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -123,12 +127,22 @@ final class SkipCheck {
                     stranded.size() + " dead letters in " + topic.orElseThrow() + " wait only for " + original.id()
                             + ", and cannot be replayed once it is retired. Replay them first; if they precede the shadow's savepoint, then restore a new one");
         }
-        int skipped = Multisets.difference(own.missing(), theirs.missing()).size();
-        if (skipped > 0) {
-            ask(
-                    "the shadow has skipped " + skipped + " records for which " + original.id()
-                            + " has no waiting dead letter. Unless it has skipped them too and those have expired, replay the shadow's dead letters first, with its own settings");
+        Multiset<HashCode> skipped = Multisets.difference(own.missing(), theirs.missing());
+        if (!skipped.isEmpty()) {
+            ask("the shadow has skipped " + skipped.size() + " records for which " + original.id()
+                    + " has no waiting dead letter. " + adviceOn(skipped, theirs));
         }
+    }
+
+    /** Nothing shows whether another id is a former one of the original, or what it has replayed. */
+    private static String adviceOn(Multiset<HashCode> skipped, Skips theirs) {
+        Set<String> ids = new TreeSet<>(
+                Multimaps.filterKeys(theirs.otherIds, skipped::contains).values());
+        return (theirs.otherIds.keySet().containsAll(skipped)
+                        ? "They have dead letters under the ids " + ids
+                                + ". Unless it has its state from those, and they were never replayed"
+                        : "Unless it has skipped them too and those have expired")
+                + ", replay the shadow's dead letters first, with its own settings";
     }
 
     /** Returns the test of whether the original has skipped a record after the shadow's beginning. */
@@ -175,6 +189,10 @@ final class SkipCheck {
         final Set<HashCode> all = new HashSet<>();
         final Set<Failure> replayed = new HashSet<>();
         final Map<HashCode, ReplayState> replays = new HashMap<>();
+
+        /** The other applications that have skipped each record. */
+        final SetMultimap<HashCode, String> otherIds = HashMultimap.create();
+
         private final Set<Failure> waiting = new HashSet<>();
 
         Skips(Party side, Set<String> topics) {
@@ -196,6 +214,9 @@ final class SkipCheck {
 
         private void add(DeadLetter letter) {
             var headers = new DeadLetterHeaders(letter.record().headers());
+            if (letter.status() == DeadLetter.Status.OTHER_APPLICATION) {
+                otherIds.put(contentOf(letter.record()), letter.application());
+            }
             Optional<Set<Failure>> kind = switch (letter.status()) {
                 case WAITING, UNORDERED, UNAVAILABLE -> Optional.of(waiting);
                 case REPLAYED -> Optional.of(replayed);

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
@@ -43,7 +44,11 @@ final class SwitchAudit {
 
     void watch(SimulatedApp next) {
         shadow = next;
-        followed = original.tasks().stream()
+        followed = inputsOfOriginal();
+    }
+
+    private Set<TopicPartition> inputsOfOriginal() {
+        return original.tasks().stream()
                 .flatMap(task -> task.inputs().keySet().stream())
                 .collect(Collectors.toSet());
     }
@@ -59,7 +64,9 @@ final class SwitchAudit {
         hasResumed = false;
     }
 
+    /** A cut has no offset for an input that the original has dropped, and the switch asks about that. */
     void switching() {
+        followed = Set.copyOf(Sets.intersection(followed, inputsOfOriginal()));
         isSwitching = true;
     }
 

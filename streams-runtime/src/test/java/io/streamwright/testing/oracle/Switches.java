@@ -274,7 +274,9 @@ final class Switches implements AutoCloseable {
             case "partial-state" ->
                 hasTaken(Action.EDIT, Action.REPLAY, Action.CLEAN)
                         || (!isFromSavepoint && !application.hasWholeInputs());
-            case "dead-letters" -> hasTaken(Action.SKIP, Action.REPLAY);
+            case "dead-letters" ->
+                hasTaken(Action.SKIP, Action.REPLAY)
+                        || (hasTaken(Action.MOVE, Action.SWITCH) && finding.contains("under the ids"));
             case "uncorrected", "partial-correction" -> !isUnchanged();
             default -> false;
         };
