@@ -42,7 +42,7 @@ import org.apache.kafka.common.Uuid;
  * @param deployment the deployment record
  * @param omissions describes the state that is not in the savepoint
  * @param recorded the files of release d1334c59 end before it, and that release ignores it
- * @param sourceRows the {@link SourceRows} of each partition, by store. Left out if there are none; earlier releases ignore them
+ * @param sourceRows the {@link SourceRows} of each partition, by store. Left out if there are none
  */
 record Manifest(
         String applicationId,
@@ -65,7 +65,10 @@ record Manifest(
     private static final int FIRST_FORMAT = 1;
 
     /** The same layout, with {@link SavedEdits}. Other savepoints keep the first format, which earlier releases read. */
-    private static final int FORMAT = 2;
+    private static final int EDITS_FORMAT = 2;
+
+    /** With {@link SourceRows}. Earlier releases would ignore the saved ones, and take the former rows of a restore for edits. */
+    private static final int FORMAT = 3;
 
     Manifest {
         deployment = ImmutableSortedMap.copyOf(deployment);
@@ -151,7 +154,7 @@ record Manifest(
     byte[] toBytes() {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(MAGIC);
-        out.writeInt(edits().isEmpty() ? FIRST_FORMAT : FORMAT);
+        out.writeInt(format());
         writeText(out, applicationId);
         out.writeLong(createdMs);
         writeMap(out, Maps.transformValues(deployment, store -> new String(store.toBytes(), UTF_8)));
@@ -174,6 +177,14 @@ record Manifest(
         }
         out.writeInt(Hashing.crc32c().hashBytes(out.toByteArray()).asInt());
         return out.toByteArray();
+    }
+
+    /** Returns the oldest format whose readers restore all of the content. */
+    private int format() {
+        if (SourceRows.areIn(this)) {
+            return FORMAT;
+        }
+        return edits().isEmpty() ? FIRST_FORMAT : EDITS_FORMAT;
     }
 
     private static void writeTopic(ByteArrayDataOutput out, SavedTopic topic) {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -64,6 +65,15 @@ final class SourceRows {
                 manifest.deployment(),
                 store ->
                         store.isStore() && !store.isOrphaned() && !store.topic().isEmpty() && !store.hasOwnChangelog());
+    }
+
+    static boolean areIn(Manifest manifest) {
+        return !manifest.sourceRows().isEmpty()
+                || !storesWithFormerRows(manifest).isEmpty();
+    }
+
+    private static Set<String> storesWithFormerRows(Manifest manifest) {
+        return Sets.intersection(storesIn(manifest).keySet(), manifest.edits().keySet());
     }
 
     /** Adds the rows of the compacted topics that this user may read. */
@@ -136,8 +146,7 @@ final class SourceRows {
     static Manifest removeFrom(Manifest manifest, DraftDirectory draft) {
         manifest.sourceRows().values().forEach(files -> files.forEach(draft::delete));
         Manifest rest = manifest.withSourceRows(Map.of());
-        for (String store :
-                Sets.intersection(storesIn(manifest).keySet(), manifest.edits().keySet())) {
+        for (String store : storesWithFormerRows(manifest)) {
             String edits = RowEdits.storeOf(store);
             rest = rest.with(
                     edits, requireNonNull(manifest.deployment().get(edits)).orphaned());
