@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
 import io.streamwright.dsl.operator.AggregateTable;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.errors.IncompatibleDeploymentException;
@@ -23,8 +26,10 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
@@ -225,6 +230,28 @@ final class RebuildTest {
         assertThat(warningsOf(builder ->
                         sum.andThen(count).accept(orders(builder).toStream().groupByKey())))
                 .contains("has the rows of another operator if");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders cities,false", "cities orders,true"})
+    void earlierReleaseRecordedNoSurroundings_warnsOnlyIfInputsHaveSwapped(String order, boolean warns) {
+        Function<String, Consumer<StreamsBuilder>> version = inputs -> builder -> Splitter.on(' ')
+                .splitToStream(inputs)
+                .map(input -> builder.<String, String>stream(input)
+                        .groupByKey()
+                        .count()
+                        .toStream())
+                .reduce(KStream::merge)
+                .orElseThrow()
+                .mapValues(count -> count.toString())
+                .to("a");
+        run(version.apply("orders cities"));
+        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
+                .updateIfNeeded(recorded -> recorded.withStores(
+                        Maps.transformValues(recorded.stores(), SimulatedSavepoint::ofEarlierRelease)));
+
+        assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
+                .isEqualTo(warns);
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class SimulatedSavepoint {
         return command.create(directory, time);
     }
 
-    /** Returns a savepoint as release c84da666 wrote it: without source rows, and without notes on how stores read their inputs. */
+    /** Returns a savepoint as release c84da666 wrote it: without source rows, and without the newer notes on its stores. */
     public static Savepoint ofEarlierRelease(Savepoint savepoint) {
         Manifest manifest = savepoint.manifest.withSourceRows(Map.of());
         for (Map.Entry<String, StoreRecord> store :
@@ -32,7 +32,8 @@ public final class SimulatedSavepoint {
     }
 
     public static StoreRecord ofEarlierRelease(StoreRecord store) {
-        String lines = new String(store.toBytes(), StandardCharsets.UTF_8).replaceAll("note.needs=.*\n", "");
+        String lines = new String(store.toBytes(), StandardCharsets.UTF_8)
+                .replaceAll("note.(needs|surroundings|methods)=.*\n", "");
         return StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,13 @@ final class DslMethods {
         topology.subTopologies().forEach(part -> callSites.putAll(part.callSites()));
     }
 
+    Optional<String> ofNode(String node) {
+        return Optional.ofNullable(callSites.get(node)).map(CallSite::method);
+    }
+
     /** Leaves out the nodes that change no record. */
     List<String> of(Stream<String> nodes) {
-        return nodes.flatMap(node -> Stream.ofNullable(callSites.get(node)))
-                .map(CallSite::method)
+        return nodes.flatMap(node -> ofNode(node).stream())
                 .filter(method -> !PASSING_RECORDS_ON.contains(method))
                 .sorted()
                 .toList();

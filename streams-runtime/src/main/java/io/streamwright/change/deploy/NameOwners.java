@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.control.StoreRecord;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Rule: a chosen name is a store's identity. An unnamed operator is known by its outputs</b>, so it has moved if its recorded
  * outputs now belong to another store instead. Where they prove nothing either way, a name is in doubt if the
- * {@link Surroundings} of its store and of another of its kind have both changed.
+ * {@link Surroundings} of its store and of another of its kind have both changed. A record of an earlier release has none, and is
+ * in doubt if its origin now fits another store instead.
  *
  * @param before the recorded stores
  * @param now those of the starting topology
@@ -103,8 +105,16 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                         && Stream.of(used(), now)
                                 .anyMatch(stores -> PendingWorkCheck.peersOf(store, old, stores).stream()
                                         .anyMatch(peer -> !peer.equals(store)
-                                                && hasChanged(peer)
+                                                && (hasChanged(peer) || hasTakenOrigin(peer, old, next))
                                                 && reaches(stores, peer, keptOutputs))));
+    }
+
+    private boolean hasTakenOrigin(String peer, StoreRecord old, StoreRecord next) {
+        StoreRecord other = now.get(peer);
+        return other != null
+                && Surroundings.match(old, next).isEmpty()
+                && Origin.of(old).equals(Origin.of(other))
+                && !Origin.of(old).equals(Origin.of(next));
     }
 
     private boolean hasChanged(String store) {
@@ -161,5 +171,16 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
 
     private StoreNode nodeOf(String store) {
         return requireNonNull(topology.stores().get(store));
+    }
+
+    /** The part of a store's surroundings that earlier releases have recorded too: the inputs and table operators before it. */
+    private record Origin(Optional<Set<String>> inputs, Optional<Ancestry> ancestry) {
+        static Origin of(StoreRecord store) {
+            return new Origin(
+                    store.partitioning()
+                            .map(rows ->
+                                    Set.copyOf(Collections2.transform(rows.keyedBy(), DeclaredStore::withoutNumbers))),
+                    Ancestry.in(store));
+        }
     }
 }

@@ -1,16 +1,13 @@
 package io.streamwright.change.deploy;
 
-import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.CallSite;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +44,13 @@ final class Surroundings {
     }
 
     private static String describe(Set<String> nodes, Blueprint topology) {
-        Map<String, String> calls = new HashMap<>();
-        topology.subTopologies()
-                .forEach(part -> calls.putAll(Maps.transformValues(part.callSites(), CallSite::method)));
+        var methods = new DslMethods(topology);
         return topology.nodes(nodes).stream()
-                .map(node -> DeclaredStore.withoutNumbers(
-                        calls.getOrDefault(node.name(), "") + node.name() + node.parents() + inputsOf(node, topology)))
+                .map(node ->
+                        DeclaredStore.withoutNumbers(methods.ofNode(node.name()).orElse("")
+                                + node.name()
+                                + node.parents()
+                                + inputsOf(node, topology)))
                 .sorted()
                 .collect(Collectors.joining(",", "(", ")"));
     }
