@@ -139,6 +139,7 @@ final class InstanceStart {
                 log.forBookkeeping(),
                 services.clock(),
                 threads.background());
+        cleanup.add(inputs::close); // runs after the instance has left its group, so it delays no takeover
         var definitions = new TaskDefinitions(
                 services,
                 log,

@@ -32,7 +32,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.topics.TopicSetup;
@@ -46,15 +46,22 @@ import io.streamwright.state.Stores;
 import io.streamwright.task.input.OffsetGap;
 import io.streamwright.testing.Warnings;
 import io.streamwright.topology.Blueprint;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -119,8 +126,11 @@ final class CompactedInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "all"})
-    void tableWasCompacted_restoresWithoutAQuestion(String optimization) throws InterruptedException {
+    void tableWasCompacted_restoresWithoutAQuestion(String optimization) throws InterruptedException, IOException {
         Savepoint backup = runAndSave(sumOfTable(optimization));
+        assertThat(formatOf(backup))
+                .as("earlier releases must refuse source rows")
+                .isEqualTo(optimization.equals("all") ? 3 : 1);
         harness.write("in", "bob", "50");
         harness.write("in", "bob", "21");
         run();
@@ -390,19 +400,103 @@ final class CompactedInputTest {
         assertThat(resetNotes()).anyMatch(line -> line.startsWith("output rows is not corrected"));
     }
 
+    @Test
+    void transactionalStreamIsCompactedWithinDeleteRetention_warns() {
+        compactStream("60000");
+
+        assertThat(warningsAtGap(harness.log(), 1)).singleElement().asString().contains("without a record", "[sum]");
+    }
+
+    @Test
+    void keyRepeatsAcrossAWideGap_isNoLoss() {
+        harness.write("in", "ann", "1");
+        compactStream("60000");
+
+        assertThat(warningsAtGap(harness.log(), 1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,60000,1", "true,60000,0", "true,1,1"})
+    void liveReaderMeetsAGapAndCloses_warnsUnlessItCountsAsAMarker(
+            boolean hasMarkers, String deleteRetentionMs, int warnings) {
+        compactStream(deleteRetentionMs);
+        InputWatch watch = watch(harness.log(), Runnable::run);
+        watch.found(gap(0, 5, 0, true)); // harmless, and begins a pause
+        watch.found(gap(0, 1, 1, hasMarkers));
+
+        assertThat(Warnings.of(InputWatch.class, watch::close))
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("[sum]"));
+    }
+
+    @Test
+    void lastCheckFails_closeNamesTheGap() {
+        topology = sumOfStream();
+        InputWatch watch = watch(
+                changing(harness.log(), "startOffsets", (partition, start) -> {
+                    throw new KafkaException("unreachable");
+                }),
+                Runnable::run);
+        watch.found(gap(0, 1, 1, false));
+
+        assertThat(Warnings.of(InputWatch.class, watch::close))
+                .singleElement()
+                .asString()
+                .contains("{in-0=1}");
+    }
+
+    @Test
+    void manyPartitionsHaveGaps_eachRequestIsSentOnce() {
+        topology = sumOfStream();
+        harness.log().topics().alterConfig("in", Map.of(), Set.of("cleanup.policy", "delete.retention.ms"));
+        harness.log().topics().growTo("in", 3);
+        List<String> requests = new ArrayList<>();
+        LogTopics counted = Proxies.around(LogTopics.class, harness.log().topics(), (method, arguments, call) -> {
+            requests.add(method);
+            return call.get();
+        });
+        List<Runnable> checks = new ArrayList<>();
+        InputWatch watch =
+                watch(Proxies.mapping(LogClient.class, harness.log(), "topics", any -> counted), checks::add);
+        IntStream.range(0, 3).forEach(partition -> watch.found(gap(partition, 1, 1, true)));
+
+        Iterables.getOnlyElement(checks).run();
+
+        assertThat(requests).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    /** Replaces the record at offset 2. */
+    private void compactStream(String deleteRetentionMs) {
+        topology = sumOfStream();
+        harness.log().topics().alterConfig("in", Map.of("delete.retention.ms", deleteRetentionMs), Set.of());
+        harness.write("in", "bob", "3");
+        removed.add(2L);
+    }
+
     private List<String> warningsAtGap(LogClient log, long ageMs) {
+        InputWatch watch = watch(log, Runnable::run);
+        return Warnings.of(InputWatch.class, () -> watch.found(gap(0, 1, ageMs, false)));
+    }
+
+    private static OffsetGap gap(int partition, long offset, long ageMs, boolean hasMarkers) {
+        return new OffsetGap(new TopicPartition("in", partition), offset, ageMs, hasMarkers, Optional.empty());
+    }
+
+    private InputWatch watch(LogClient log, Executor background) {
         Blueprint blueprint = topology.blueprint();
         TaskLayout layout = LayoutResolver.resolve(
-                blueprint, "app", new TopicSetup(log, false, 1), new InternalTopicSettings(Map.of()));
+                blueprint, "app", new TopicSetup(harness.log(), false, 1), new InternalTopicSettings(Map.of()));
         var readers = new LiveReaders(
                 blueprint,
                 layout,
                 "app",
-                new DeploymentTopic(log, "app").read().deployment().stores());
-        var watch = new InputWatch(() -> readers, log, Clock.system(), Runnable::run);
-        return Warnings.of(
-                InputWatch.class,
-                () -> watch.found(new OffsetGap(new TopicPartition("in", 0), 1, ageMs, Optional.empty())));
+                new DeploymentTopic(harness.log(), "app").read().deployment().stores());
+        return new InputWatch(() -> readers, log, new ManualClock(), background);
+    }
+
+    private static int formatOf(Savepoint savepoint) throws IOException {
+        return ByteBuffer.wrap(Files.readAllBytes(savepoint.directory().resolve("manifest")))
+                .getInt("streamwright-savepoint\n".length());
     }
 
     private Topology sumOfTable(String optimization) {

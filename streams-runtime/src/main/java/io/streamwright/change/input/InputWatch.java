@@ -1,19 +1,28 @@
 package io.streamwright.change.input;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.OffsetGap;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -26,11 +35,15 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rule: compaction can have cost a task something only where the task has met an {@link OffsetGap}.</b> So tasks report their gaps,
  * and {@link RetainedInput} judges them in the background. The cleaner works from the start, so a reader's first gap stands for its later ones.
  *
- * <p>Thread-safe: one check runs at a time.
+ * <p>Thread-safe: one check runs at a time, under a lock that only background threads take.
  */
 public final class InputWatch {
     private static final Logger LOG = LoggerFactory.getLogger(InputWatch.class);
     private static final long MIN_PAUSE_MS = 10_000;
+    private static final long CLOSE_WAIT_MS = 5_000;
+
+    /** A reader of transactions meets a gap in each batch. Below this lag, those count as markers unless it is overdue. */
+    private static final long LIVE_MS = 5_000;
 
     /** A check can read a whole partition, so the next one for the same reader waits this many times as long. */
     private static final int PAUSE_FACTOR = 20;
@@ -42,9 +55,11 @@ public final class InputWatch {
     private final Set<String> ignoredTopics;
     private final Map<Reader, OffsetGap> waiting = new ConcurrentSkipListMap<>(Reader.ORDER);
     private final Map<Reader, Long> notBeforeMs = new ConcurrentHashMap<>();
+    private final Map<Reader, OffsetGap> inCheck = new ConcurrentSkipListMap<>(Reader.ORDER);
+    private final Map<String, Long> liveMsByTopic = new ConcurrentHashMap<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    // Guarded by isChecking.
+    // Guarded by this.
     private final Set<String> reported = new HashSet<>();
 
     /** Takes a supplier of the present readers, since a pattern can match further topics. */
@@ -58,7 +73,10 @@ public final class InputWatch {
 
     /** Takes a gap from a task, without blocking. */
     public void found(OffsetGap gap) {
-        if (!ignoredTopics.contains(gap.partition().topic())
+        String topic = gap.partition().topic();
+        boolean isMarker = gap.hasMarkers() && gap.ageMs() < liveMsByTopic.getOrDefault(topic, 0L);
+        if (!isMarker
+                && !ignoredTopics.contains(topic)
                 && waiting.putIfAbsent(new Reader(gap.partition(), gap.load().isPresent()), gap) == null) {
             poll();
         }
@@ -80,28 +98,75 @@ public final class InputWatch {
     }
 
     private void checkDue() {
-        long startMs = clock.monotonicMs();
-
-        List<Reader> due = waiting.keySet().stream().filter(this::isDue).toList();
         try {
-            LiveReaders present = readers.get();
-            due.forEach(reader -> check(reader, present));
+            checkTopicsOf(this::isDue);
         } finally {
-            long endMs = clock.monotonicMs();
-            long pauseMs = Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (endMs - startMs));
-            due.forEach(reader -> notBeforeMs.put(reader, endMs + pauseMs));
             isChecking.set(false);
         }
         poll();
     }
 
-    private void check(Reader reader, LiveReaders present) {
-        OffsetGap gap = Objects.requireNonNull(waiting.remove(reader));
+    /** Waits a short time for the last checks, and names the gaps that stay unchecked. No later task meets them again. */
+    public void close() {
+        if (unchecked().isEmpty()) {
+            return;
+        }
+        CompletableFuture.runAsync(() -> checkTopicsOf(any -> true), background)
+                .orTimeout(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    LOG.debug("the last check for lost records has not finished", failure);
+                    return null;
+                })
+                .join();
+        Map<TopicPartition, Long> unchecked = unchecked();
+        if (!unchecked.isEmpty()) {
+            LOG.warn(
+                    "the instance ends before it has checked why its inputs have no records at the offsets {}. If such a topic is"
+                            + " compacted and the application was behind, compare the results with the topic's source",
+                    unchecked);
+        }
+    }
+
+    private Map<TopicPartition, Long> unchecked() {
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        Iterables.concat(waiting.values(), inCheck.values())
+                .forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
+        return offsets;
+    }
+
+    /** The gaps of a topic share their requests. Those of different topics do not, since a deleted one would fail them all. */
+    private synchronized void checkTopicsOf(Predicate<Reader> isWanted) {
+        long startMs = clock.monotonicMs();
+        Map<String, Collection<Reader>> due = ImmutableMap.copyOf(Maps.filterValues(
+                Multimaps.index(waiting.keySet(), reader -> reader.partition.topic())
+                        .asMap(),
+                ofTopic -> ofTopic.stream().anyMatch(isWanted)));
         try {
-            present.lossesAt(gap, log).forEach(loss -> warn(loss, reader));
+            LiveReaders present = readers.get();
+            due.forEach((topic, ofTopic) -> check(topic, ofTopic, present));
+        } finally {
+            long endMs = clock.monotonicMs();
+            long pauseMs = Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (endMs - startMs));
+            Iterables.concat(due.values()).forEach(reader -> notBeforeMs.put(reader, endMs + pauseMs));
+        }
+    }
+
+    private void check(String topic, Collection<Reader> due, LiveReaders present) {
+        inCheck.putAll(Maps.toMap(due, reader -> Objects.requireNonNull(waiting.get(reader))));
+        due.forEach(waiting::remove);
+        try {
+            var lookups =
+                    new InputLookups(log, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()));
+            liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
+            inCheck.forEach((reader, gap) -> {
+                present.lossesAt(gap, lookups).forEach(loss -> warn(loss, reader));
+                inCheck.remove(reader);
+            });
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
-            LOG.debug("{} is checked for lost records later", gap.partition(), failure);
-            waiting.put(reader, gap);
+            LOG.debug("topic {} is checked for lost records later", topic, failure);
+        } finally {
+            waiting.putAll(inCheck);
+            inCheck.clear();
         }
     }
 

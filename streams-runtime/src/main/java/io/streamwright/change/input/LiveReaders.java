@@ -43,20 +43,21 @@ public final class LiveReaders {
                 Sets.union(readers.uses().rowKeySet(), inputsOfTables)));
     }
 
-    List<InputLoss> lossesAt(OffsetGap gap, LogClient log) {
+    List<InputLoss> lossesAt(OffsetGap gap, InputLookups lookups) {
+        LogClient log = lookups.log();
         String topic = gap.partition().topic();
-        var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
         if (gap.load().isEmpty()) {
-            return RetainedInput.at(log, gap.partition(), gap.offset())
-                    .lossesAtGap(readers, inputsOfTables.contains(topic), state);
+            var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
+            return new RetainedInput(lookups, gap.partition(), gap.offset())
+                    .lossesAtGap(gap, readers, inputsOfTables.contains(topic), state);
         }
         Set<String> affected = readers.storesOn(topic, InputUse.values());
         if (affected.size() <= 1) {
             return List.of(); // the table itself gets a replaced row again
         }
         long offset = firstUnsupplied(gap.load().orElseThrow(), gap.partition().partition(), log);
-        return RetainedInput.at(log, gap.partition(), offset).lossOfLoad(gap.offset(), affected, state).stream()
-                .toList();
+        return new RetainedInput(lookups, gap.partition(), offset)
+                .lossOfLoad(gap, affected).stream().toList();
     }
 
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */

@@ -4,11 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
-import java.time.Duration;
+import io.streamwright.task.input.OffsetGap;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -46,18 +45,15 @@ public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and for a gap that could only raise a doubt. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
-    private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
     private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
     private static final String LACKS_ROWS = "may have lost rows to compaction that a store is loaded from";
     private static final String LACKS_START = "has lost its first records, which a store is loaded from";
 
-    private final LogClient log;
+    private final InputLookups lookups;
     private final TopicPartition partition;
     private final long offset;
     private final long startOffset;
     private final long endOffset;
-    private final Supplier<Optional<Map<String, String>>> settings;
-    private final Supplier<Optional<Long>> reportedCleanOffset;
     private final Supplier<Long> cleanerBound = Suppliers.memoize(this::findCleanerBound);
 
     /**
@@ -71,15 +67,12 @@ public final class RetainedInput {
         public static final State EMPTY = new State(Long.MAX_VALUE, any -> List.of(() -> KeyIndex.EMPTY));
     }
 
-    private RetainedInput(LogClient log, TopicPartition partition, long offset, long startOffset, long endOffset) {
-        this.log = log;
+    RetainedInput(InputLookups lookups, TopicPartition partition, long offset) {
+        this.lookups = lookups;
         this.partition = partition;
         this.offset = offset;
-        this.startOffset = startOffset;
-        this.endOffset = endOffset;
-        this.settings = Suppliers.memoize(() -> log.topics().effectiveConfig(partition.topic()));
-        this.reportedCleanOffset = Suppliers.memoize(() -> Optional.ofNullable(
-                log.topics().compactedOffsets(Set.of(partition)).get(partition)));
+        this.startOffset = lookups.startOffset(partition);
+        this.endOffset = lookups.stableOffset(partition);
     }
 
     /** Looks up the bounds of existing partitions, and returns them in order. */
@@ -87,16 +80,10 @@ public final class RetainedInput {
         if (offsets.isEmpty()) {
             return List.of();
         }
-        Map<TopicPartition, Long> starts = log.topics().startOffsets(offsets.keySet());
-        Map<TopicPartition, Long> ends = log.topics().stableOffsets(offsets.keySet());
+        var lookups = new InputLookups(log, offsets.keySet());
         return offsets.keySet().stream()
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
-                .map(each -> new RetainedInput(
-                        log,
-                        each,
-                        requireNonNull(offsets.get(each)),
-                        requireNonNull(starts.get(each)),
-                        requireNonNull(ends.get(each))))
+                .map(each -> new RetainedInput(lookups, each, requireNonNull(offsets.get(each))))
                 .toList();
     }
 
@@ -178,11 +165,11 @@ public final class RetainedInput {
         if (state.equals(State.EMPTY)) {
             return isCleanerKnown()
                     || (offset == 0 && firstGap(0, 1) == 0)
-                    || (settings.get().isEmpty() && !hasTransactions());
+                    || (settings().isEmpty() && !hasTransactions());
         }
         // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
         return isCleanerKnown()
-                && (reportedCleanOffset.get().isPresent() || !endsWithMarker())
+                && (reportedCleanOffset().isPresent() || !endsWithMarker())
                 && !readers.storesOn(partition.topic(), InputUse.RECORDS).isEmpty()
                 && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
     }
@@ -200,9 +187,9 @@ public final class RetainedInput {
     }
 
     /** Returns what a task has probably missed that found no record at the offset. */
-    List<InputLoss> lossesAtGap(InputReaders readers, boolean isTable, State state) {
+    List<InputLoss> lossesAtGap(OffsetGap gap, InputReaders readers, boolean isTable, State state) {
         List<InputLoss> losses = new ArrayList<>();
-        if (isTable && isOverdue(state) && hasMissedDeletion(state)) {
+        if (isTable && isOverdue(gap) && hasMissedDeletion(gap, state)) {
             losses.add(loss(
                     readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
                     "may have lost unread tombstones to delete.retention.ms",
@@ -210,14 +197,14 @@ public final class RetainedInput {
         }
         Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
         if (!ofStreams.isEmpty()
-                && isCleanerSuspected(state)
+                && isCleanerSuspected(gap)
                 && mayHaveCompactedFrom(offset, cleanerBound.get(), state)) {
             losses.add(loss(ofStreams, LACKS_RECORDS, true));
         }
         return losses;
     }
 
-    private boolean hasMissedDeletion(State state) {
+    private boolean hasMissedDeletion(OffsetGap gap, State state) {
         boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
         if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
             return false;
@@ -225,47 +212,56 @@ public final class RetainedInput {
         List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
         // The task runs on, so its keys may come from beyond the former end.
         return tables.isEmpty()
-                ? isCleanerSuspected(state)
+                ? isCleanerSuspected(gap)
                 : tables.stream()
                         .map(Supplier::get)
-                        .anyMatch(keys -> !at(log, partition, offset).hasRecordsFor(keys));
+                        .anyMatch(keys -> !at(lookups.log(), partition, offset).hasRecordsFor(keys));
     }
 
     /** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
-    Optional<InputLoss> lossOfLoad(long gapOffset, Set<String> stores, State state) {
-        if (gapOffset < startOffset) {
+    Optional<InputLoss> lossOfLoad(OffsetGap gap, Set<String> stores) {
+        if (gap.offset() < startOffset) {
             return Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, true));
         }
         // An expired tombstone is a gap of its own, which the task has yet to meet.
-        return offset < endOffset && isCleanerSuspected(state) && hasRecordIn(offset, cleanerBound.get())
+        return offset < endOffset && isCleanerSuspected(gap) && hasRecordIn(offset, cleanerBound.get())
                 ? Optional.of(loss(stores, LACKS_ROWS, true))
                 : Optional.empty();
     }
 
     /**
      * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
-     * they and the present policy count against compaction. For an overdue reader, it takes both to clear it.
+     * among markers, it takes a topic that is known to be compacted, and an overdue reader or a gap that is wider than a marker.
      */
-    private boolean isCleanerSuspected(State state) {
-        if (reportedCleanOffset.get().isPresent()) {
+    private boolean isCleanerSuspected(OffsetGap gap) {
+        if (reportedCleanOffset().isPresent()) {
             return true;
         }
-        if (state.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
+        if (gap.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
+                || !(mayBeCompacted() || isOverdue(gap))) {
             return false;
         }
-        return isOverdue(state) ? isCleanerKnown() || !hasTransactions() : mayBeCompacted() && !hasTransactions();
+        boolean isAmongMarkers = gap.hasMarkers() || hasTransactions();
+        return !isAmongMarkers || (isCleanerKnown() && (isOverdue(gap) || hasWideGap(gap.offset())));
     }
 
-    /** Returns whether a reader is further behind than a compacted topic allows for. */
-    private boolean isOverdue(State state) {
-        return state.ageMs() >= setting(TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
+    private boolean isOverdue(OffsetGap gap) {
+        return gap.ageMs() >= lookups.overdueMs(partition.topic());
+    }
+
+    /** Returns whether a record that the cleaner may have passed follows two offsets without one. The first may precede {@code from}. */
+    private boolean hasWideGap(long from) {
+        var next = new AtomicLong(from - 1);
+        return cleanerBound.get() > offset
+                && !scan(
+                        from - 1,
+                        cleanerBound.get(),
+                        record -> record.offset() - next.getAndSet(record.offset() + 1) <= 1);
     }
 
     /** Returns whether the partition ends with a marker, or has an open transaction. */
     private boolean hasTransactions() {
-        Set<TopicPartition> one = Set.of(partition);
-        long highWatermark = requireNonNull(log.topics().endOffsets(one).get(partition));
-        return requireNonNull(log.topics().stableOffsets(one).get(partition)) < highWatermark || endsWithMarker();
+        return lookups.hasOpenTransaction(partition) || endsWithMarker();
     }
 
     private boolean endsWithMarker() {
@@ -287,19 +283,18 @@ public final class RetainedInput {
     }
 
     private Optional<Long> tombstoneHorizon() {
-        return Optional.ofNullable(
-                log.topics().tombstoneHorizons(Set.of(partition)).get(partition));
+        return lookups.tombstoneHorizon(partition);
     }
 
     /** Returns an offset that the cleaner has not passed. The policy may have changed, so it counts only if markers explain the gaps. */
     private long cleanOffset() {
-        return reportedCleanOffset.get().isPresent() || mayBeCompacted() || !hasTransactions() ? cleanerBound.get() : 0;
+        return reportedCleanOffset().isPresent() || mayBeCompacted() || !hasTransactions() ? cleanerBound.get() : 0;
     }
 
     /** Returns an offset that the cleaner has never passed. It keeps no record without a key. */
     private long findCleanerBound() {
-        if (reportedCleanOffset.get().isPresent()) {
-            return Math.min(endOffset, reportedCleanOffset.get().orElseThrow());
+        if (reportedCleanOffset().isPresent()) {
+            return Math.min(endOffset, reportedCleanOffset().orElseThrow());
         }
 
         Set<Long> keys = new HashSet<>();
@@ -315,7 +310,7 @@ public final class RetainedInput {
 
     /** Returns false if the topic's settings rule compaction out. */
     public boolean mayBeCompacted() {
-        return settings.get()
+        return settings()
                 .map(known -> known.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
                         .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
                 .orElse(true);
@@ -323,24 +318,28 @@ public final class RetainedInput {
 
     /** Returns whether the topic is known to be compacted, or the log tells how far. */
     private boolean isCleanerKnown() {
-        return (settings.get().isPresent() && mayBeCompacted())
-                || reportedCleanOffset.get().isPresent();
+        return (settings().isPresent() && mayBeCompacted())
+                || reportedCleanOffset().isPresent();
     }
 
     /** Returns 0 for a setting that is hidden, since it then protects no record. */
     private long durationMs(String name) {
-        return setting(name).orElse(0L);
+        return lookups.setting(partition.topic(), name).orElse(0L);
     }
 
-    private Optional<Long> setting(String name) {
-        return settings.get().map(known -> known.get(name)).map(Longs::tryParse);
+    private Optional<Map<String, String>> settings() {
+        return lookups.settings(partition.topic());
+    }
+
+    private Optional<Long> reportedCleanOffset() {
+        return lookups.compactedOffset(partition);
     }
 
     private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {
         return new InputLoss(
                 partition.topic(),
                 stores,
-                settings.get().isPresent() || isCleanerKnown()
+                settings().isPresent() || isCleanerKnown()
                         ? cause
                         : cause + " (unless it is not compacted, which DESCRIBE_CONFIGS would show)",
                 isLikely);
@@ -357,7 +356,7 @@ public final class RetainedInput {
     public boolean scan(long from, long to, Predicate<LogRecord> visitor) {
         long limit = Math.min(to, endOffset);
         return CommittedScan.scan(
-                log, partition, from, limit, record -> record.offset() >= limit || visitor.test(record));
+                lookups.log(), partition, from, limit, record -> record.offset() >= limit || visitor.test(record));
     }
 
     public TopicPartition partition() {

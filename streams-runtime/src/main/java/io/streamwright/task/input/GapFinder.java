@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.Clock;
 import java.util.Optional;
@@ -7,14 +8,11 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * Reports the first {@link OffsetGap} of each batch that a task reads from one partition while it is behind. It does no work for each record.
+ * Reports the first {@link OffsetGap} of each batch that a task reads from one partition. It does no work for each record.
  *
  * <p>Confined to the task's thread.
  */
 public final class GapFinder {
-    /** A reader that has caught up is taken to be ahead of the cleaner for this long, so its gaps cost no requests. */
-    private static final long LIVE_MS = 5_000;
-
     private final Consumer<OffsetGap> listener;
     private final Clock clock;
 
@@ -22,6 +20,9 @@ public final class GapFinder {
     private long wholeAtMs;
 
     private boolean hasCaughtUp;
+
+    /** Whether the partition has ended with a gap. The cleaner spares the newest segment, so that was a marker. */
+    private boolean hasMarkers;
 
     public GapFinder(Consumer<OffsetGap> listener, Clock clock) {
         this.listener = listener;
@@ -34,11 +35,13 @@ public final class GapFinder {
             wholeAtMs = clock.nowMs();
         }
         if (hasGap(batch, fromOffset)) {
+            hasMarkers |= isLast && endsWithGap(batch);
             int before = countBeforeGap(batch, fromOffset);
             long previousMs = before == 0
                     ? partitionTime
                     : batch.records().get(before - 1).timestamp();
-            report(new OffsetGap(batch.partition(), fromOffset + before, ageAfter(previousMs), Optional.empty()));
+            listener.accept(new OffsetGap(
+                    batch.partition(), fromOffset + before, ageAfter(previousMs), hasMarkers, Optional.empty()));
         }
         noteEnd(isLast);
     }
@@ -46,10 +49,12 @@ public final class GapFinder {
     /** Takes a batch that is about to be loaded into a store. */
     public void loaded(FetchedRecords batch, long fromOffset, String store, OffsetAndMetadata committed) {
         if (hasGap(batch, fromOffset)) {
-            report(new OffsetGap(
+            hasMarkers |= hasCaughtUp && endsWithGap(batch); // a standby follows its task at the end
+            listener.accept(new OffsetGap(
                     batch.partition(),
                     fromOffset + countBeforeGap(batch, fromOffset),
                     ageAfter(CommittedTime.decode(committed.metadata()).partitionTime()),
+                    hasMarkers,
                     Optional.of(new OffsetGap.Load(store, committed.offset()))));
         }
         noteEnd(batch.nextOffset() >= committed.offset());
@@ -57,6 +62,10 @@ public final class GapFinder {
 
     private static boolean hasGap(FetchedRecords batch, long fromOffset) {
         return fromOffset + batch.records().size() < batch.nextOffset();
+    }
+
+    private static boolean endsWithGap(FetchedRecords batch) {
+        return batch.records().isEmpty() || Iterables.getLast(batch.records()).offset() + 1 < batch.nextOffset();
     }
 
     private static int countBeforeGap(FetchedRecords batch, long fromOffset) {
@@ -77,12 +86,6 @@ public final class GapFinder {
     private long ageAfter(long previousMs) {
         long nowMs = clock.nowMs();
         return Math.min(Math.abs(nowMs - previousMs), Math.abs(nowMs - wholeAtMs));
-    }
-
-    private void report(OffsetGap gap) {
-        if (!hasCaughtUp || gap.ageMs() >= LIVE_MS) {
-            listener.accept(gap);
-        }
     }
 
     private void noteEnd(boolean isAtEnd) {

@@ -26,13 +26,23 @@ final class GapFinderTest {
     }
 
     @Test
-    void readerHasCaughtUp_reportsGapsOnlyAfterFallingBehind() {
+    void readerHasCaughtUp_reportsGapsWithTheirAge() {
         finder.fetched(batch(6, 5), 5, 0, true);
         finder.fetched(batch(8, 6), 6, 0, true);
         clock.advance(Duration.ofMinutes(1));
         finder.fetched(batch(10, 9), 8, 0, true);
 
-        assertThat(gaps).map(OffsetGap::ageMs).containsExactly(60_000L);
+        assertThat(gaps).map(OffsetGap::ageMs).containsExactly(0L, 60_000L);
+    }
+
+    @Test
+    void partitionEndsWithAGap_hasMarkersFromThenOn() {
+        finder.fetched(batch(7, 5), 5, 0, false);
+        finder.fetched(batch(9, 8), 7, 0, true);
+        finder.fetched(batch(11, 9), 9, 0, true);
+        finder.fetched(batch(13, 12), 11, 0, true);
+
+        assertThat(gaps).map(OffsetGap::hasMarkers).containsExactly(false, false, true, true);
     }
 
     private static FetchedRecords batch(long nextOffset, long... offsets) {

@@ -1,0 +1,84 @@
+package io.streamwright.change.input;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
+
+/** Asks the log about some existing partitions. Each question takes one request for all of them. Confined to one thread. */
+final class InputLookups {
+    private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
+
+    private final LogClient log;
+    private final Map<TopicPartition, Long> startOffsets;
+    private final Map<TopicPartition, Long> stableOffsets;
+    private final Supplier<Map<TopicPartition, Long>> compactedOffsets;
+    private final Supplier<Map<TopicPartition, Long>> tombstoneHorizons;
+    private final Supplier<Set<TopicPartition>> inTransaction;
+    private final Map<String, Optional<Map<String, String>>> settings = new HashMap<>();
+
+    /** Looks up the bounds at once, and the rest on demand. */
+    InputLookups(LogClient log, Set<TopicPartition> partitions) {
+        LogTopics topics = log.topics();
+        this.log = log;
+        this.startOffsets = topics.startOffsets(partitions);
+        this.stableOffsets = topics.stableOffsets(partitions);
+        this.compactedOffsets = Suppliers.memoize(() -> topics.compactedOffsets(partitions));
+        this.tombstoneHorizons = Suppliers.memoize(() -> topics.tombstoneHorizons(partitions));
+        this.inTransaction = Suppliers.memoize(() -> {
+            Map<TopicPartition, Long> ends = topics.endOffsets(partitions); // first, or any new record would count
+            return Maps.filterEntries(
+                            topics.stableOffsets(partitions),
+                            stable -> stable.getValue() < Objects.requireNonNull(ends.get(stable.getKey())))
+                    .keySet();
+        });
+    }
+
+    LogClient log() {
+        return log;
+    }
+
+    long startOffset(TopicPartition partition) {
+        return Objects.requireNonNull(startOffsets.get(partition));
+    }
+
+    long stableOffset(TopicPartition partition) {
+        return Objects.requireNonNull(stableOffsets.get(partition));
+    }
+
+    Optional<Long> compactedOffset(TopicPartition partition) {
+        return Optional.ofNullable(compactedOffsets.get().get(partition));
+    }
+
+    Optional<Long> tombstoneHorizon(TopicPartition partition) {
+        return Optional.ofNullable(tombstoneHorizons.get().get(partition));
+    }
+
+    boolean hasOpenTransaction(TopicPartition partition) {
+        return inTransaction.get().contains(partition);
+    }
+
+    /** Returns nothing if the settings are hidden. */
+    Optional<Map<String, String>> settings(String topic) {
+        return settings.computeIfAbsent(topic, log.topics()::effectiveConfig);
+    }
+
+    Optional<Long> setting(String topic, String name) {
+        return settings(topic).map(known -> known.get(name)).map(Longs::tryParse);
+    }
+
+    /** Returns the lag from which a reader is further behind than a compacted topic allows for. */
+    long overdueMs(String topic) {
+        return setting(topic, TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
+    }
+}
