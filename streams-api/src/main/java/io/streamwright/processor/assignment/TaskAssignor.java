@@ -13,6 +13,9 @@ import org.apache.kafka.common.Configurable;
  *
  * <p>It is called when processes join or leave, when a follow-up rebalance is due, and when partitions are added. It
  * runs on one process, on one thread at a time, and may be instantiated again for each rebalance.
+ *
+ * <p>On the embedded log, it runs at the start and when a new topic matches a source pattern, and must give all tasks
+ * to the one instance.
  */
 public interface TaskAssignor extends Configurable {
 

@@ -28,6 +28,10 @@ import org.apache.kafka.common.config.types.Password;
  *
  * <p>The {@code Host} check stops DNS rebinding, by which a web page points its own name at the inspector's address and
  * then reads it through a visitor's browser.
+ *
+ * <p>The JDK's server closes the connection before this check if the URL and headers exceed 380 KiB together, or there
+ * are more than 200 header names. Its limits are the system properties {@code sun.net.httpserver.maxReqHeaderSize} and
+ * {@code sun.net.httpserver.maxReqHeaders}. They apply to the whole JVM, so the inspector does not change them.
  */
 final class Admission {
     private static final int MAX_TARGET_CHARS = 8 << 10;

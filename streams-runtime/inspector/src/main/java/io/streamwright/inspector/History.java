@@ -13,7 +13,14 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Queue;
 
-/** The recent throughput, lag and commit latency of an instance's active tasks. Thread-safe: guarded by {@code this}. */
+/**
+ * The recent throughput, lag and commit latency of an instance's active tasks. Thread-safe: guarded by {@code this}.
+ *
+ * <p>Records in aborted transactions count, and throughput counts a record once in each sub-topology. The commit
+ * latency plot samples each task's latest commit once a second. For the lag plot, the instance asks the log for end
+ * offsets once a second, also with no page open. The page polls every two seconds, and not at all while its tab is
+ * hidden.
+ */
 final class History {
     static final Duration INTERVAL = Duration.ofSeconds(1);
     static final int MAX_SAMPLES = 900;

@@ -13,7 +13,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/** Maps a path to its response. Thread-safe. */
+/**
+ * Maps a path to its response. Thread-safe.
+ *
+ * <p>In the JSON, times are in epoch milliseconds, and unknown values are null. A failed request returns an object with
+ * the field {@code error}.
+ */
 final class Routes implements AutoCloseable {
     private static final String LIVE = "/health/live";
     private static final String READY = "/health/ready";

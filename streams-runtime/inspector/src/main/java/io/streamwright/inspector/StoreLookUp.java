@@ -7,7 +7,12 @@ import io.streamwright.runtime.Inspector;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The committed entries of one key in  a store. */
+/**
+ * The committed entries of one key in  a store.
+ *
+ * <p>It searches this instance's partitions, and shows the value's {@code toString()}. If the key is not found there
+ * and routed queries are on, the look-up asks the instance that has the key.
+ */
 record StoreLookUp(List<Entry> entries) {
     private static final long DEFAULT_LIMIT = 50;
     private static final long MAX_LIMIT = 500;

@@ -31,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Markers, aborted records and compaction leave gaps between offsets. So the reader steps back from the end of each
  * partition in growing strides, until it has enough records.
+ *
+ * <p>It reads only the application's own topics, including those for dead letters and late records. Keys and values
+ * pass through the user's deserializers, unless {@code keyFormat} or {@code valueFormat} names a {@link ByteFormat}. If
+ * a deserializer is unknown or fails, the bytes are shown as UTF-8 text or hexadecimal. After ten failures, a request
+ * stops calling the deserializers.
  */
 final class TopicTail {
     private static final long DEFAULT_LIMIT = 50;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * records in every poll.
  *
  * <p>Confined to the polling thread.
+ *
+ * <p>The dropped records are fetched again. A client supplier chooses its own deserializers, and an interceptor would
+ * see the dropped records. With either, nothing is dropped, and a step has one record for each 4 MiB of heap.
  */
 final class UnpackLimit {
     private static final byte[] DROPPED = new byte[0];

@@ -23,6 +23,19 @@ import org.jspecify.annotations.Nullable;
  * the same code accepts a <em>control</em>, which is another record of its topic.
  *
  * <p>Owner: the thread that owns the store.
+ *
+ * <p>It looks for a control among the oldest and newest 20 of each partition, and the writes of these trials are rolled
+ * back. An unclassified outage that affects only some records, and has no network error among its causes, thus looks
+ * like bad records.
+ *
+ * <p>In three cases no other record is tried, so the handler alone decides on all but network errors:
+ *
+ * <ul>
+ *   <li>in the processor of a custom store, which cannot roll back;
+ *   <li>in the user's processor of a global store that has loaded, and in the serializers that it calls, since it may
+ *       have external effects;
+ *   <li>in a global store that started on an empty topic, until a record has been processed.
+ * </ul>
  */
 final class OutageCheck {
     private static final int ROUNDS = 2;

@@ -32,6 +32,10 @@ import java.util.TreeMap;
  *
  * <p>The assignment is stable once all tasks are at their targets and all replicas have caught up. With {@code
  * rack.aware.assignment.tags}, a standby may first move once or twice more.
+ *
+ * <p>Stateful tasks are balanced first. To move one, it prefers a task whose state the target has, and then a task of a
+ * sub-topology of which the target has few. Moving n tasks takes about n / {@code max.warmup.replicas} rebalances. If
+ * the changelogs' end offsets are unavailable, only a task's owner counts as caught up.
  */
 public class HighAvailabilityTaskAssignor implements TaskAssignor {
 

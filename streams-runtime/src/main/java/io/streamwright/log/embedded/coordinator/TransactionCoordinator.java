@@ -28,6 +28,20 @@ import java.util.stream.Stream;
  * <p>Confined to the log's event loop. The {@code decide} methods only return state changes; {@link #apply} makes them,
  * in normal operation and in recovery. Call {@link #decideStart} first after recovery. All times come from the log's
  * clock.
+ *
+ * <h2>Responses</h2>
+ *
+ * <ul>
+ *   <li>An init of an unknown id gets a new producer id and epoch 0. Otherwise it raises the epoch, which fences
+ *       earlier producers. It must be retried in PREPARE, and in ONGOING, where it aborts the open transaction.
+ *   <li>An init with an identity (KIP-360) is fenced if another producer has since taken the id. If the owner sends an
+ *       earlier identity, a reply was lost, so it gets its current one back.
+ *   <li>With the current epoch, a participant is listed and an end is decided. In PREPARE, both must be retried.
+ *   <li>A lower epoch is fenced, with two exceptions. An end that repeats its transaction's decision succeeds. And if
+ *       the timeout has aborted the transaction, the id's owner is told that it timed out. That error is abortable
+ *       (KAFKA-20785): the client aborts, gets its next identity, and continues.
+ *   <li>A higher epoch counts as an unknown producer.
+ * </ul>
  */
 public final class TransactionCoordinator {
     private final CoordinatorLimits limits;

@@ -27,6 +27,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to one loop. The {@code decide} methods change nothing; only {@link #apply} does, in normal operation and
  * in recovery. A decision is valid until the next record is applied. All times come from the log's clock.
+ *
+ * <h2>Responses</h2>
+ *
+ * <ul>
+ *   <li>An append with a lower epoch is fenced. While an older transaction of its producer is open here, it must be
+ *       retried, so data never joins that transaction. With the sequence of a remembered batch, it succeeds without a
+ *       write.
+ *   <li>A marker is recorded if it names the open transaction. It is also recorded if nothing is known of the producer,
+ *       because batches in flight must be rejected. For a transaction that has ended here, it succeeds without a write.
+ *   <li>A marker is refused if it names a newer transaction than the open one. It is also refused if its coordinator
+ *       epoch is lower than one that was seen; its sender has been replaced, and steps down.
+ * </ul>
  */
 public final class PartitionState {
     private final PartitionId id;

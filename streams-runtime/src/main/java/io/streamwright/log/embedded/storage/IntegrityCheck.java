@@ -20,6 +20,9 @@ import org.rocksdb.WALRecoveryMode;
  * Checks that the log's RocksDB database holds the writes recorded in its {@link LogMarker}, without changing any file.
  * It must precede each opening for writing, at which RocksDB deletes the data that a damaged manifest or write-ahead
  * file makes unreachable.
+ *
+ * <p>All {@link WriteCounters} must agree, and have reached the value in the marker. The check can miss commits that a
+ * reboot lost under {@code embedded.flush=os}, and a cut write-ahead file of format 1.
  */
 final class IntegrityCheck {
     /**

@@ -20,6 +20,20 @@ import org.rocksdb.RocksIterator;
  * An open database with one column family for batches and one per state table.
  *
  * <p>Thread-safe, except that {@link #close} needs exclusive access, which the storage's lock ensures.
+ *
+ * <p>Format 2 has these families:
+ *
+ * <ul>
+ *   <li>batches, by partition and base offset: records or one end marker ({@code BatchFormat}), from 1 KiB on in LZ4
+ *       blob files;
+ *   <li>partitions: a snapshot of the producers, the open and aborted transactions and the start offset, as well as the
+ *       size and the cleaner's checkpoint. A start rebuilds a partition from it and the headers of later batches;
+ *   <li>transactions: the latest state of each transactional id;
+ *   <li>groups: the committed offsets, and those of undecided transactions;
+ *   <li>topics: the id, partitions and settings, and whether the settings are confirmed;
+ *   <li>default: the log's id, the number of the latest write, and the deleted bytes that are not yet reclaimed;
+ *   <li>format-2, which is empty, and keeps earlier releases from opening the database.
+ * </ul>
  */
 final class RocksFamilies implements AutoCloseable {
     private static final byte[] LOG_ID_KEY = name("log-id");

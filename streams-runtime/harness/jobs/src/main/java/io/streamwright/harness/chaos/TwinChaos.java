@@ -24,7 +24,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Runs the {@link Tally} on this library and on Kafka Streams through the same incidents, with a new cluster for each seed. */
+/**
+ * Runs the {@link Tally} on this library and on Kafka Streams through the same incidents, with a new cluster for each seed.
+ *
+ * <p>Each side has two instances. They run at the same time on three brokers, with the same leaders and coordinators,
+ * and with only the documented ACLs. Even seeds and those with {@code lost-disk} also have DELETE on the prefix. Every
+ * third seed uses kafka-clients and Kafka Streams 3.9.1. The twin gets our session timeout of 10 s. The incident
+ * {@code full-disk} is skipped unless {@code unshare} can mount a tmpfs in a user namespace.
+ *
+ * <p>After each incident, the run restarts the instances that have stopped, waits for both sides to catch up, and
+ * prints each output partition's longest silence. A seed fails if Streamwright's output is not exact, or if it creates
+ * a deleted topic again. If the twin is exact, a seed also fails if only Streamwright stops in an incident, or if a
+ * partition's longest silence in the seed exceeds the twin's by more than 5 s. Such a difference within one incident is
+ * only marked {@code SLOWER}. A failed seed keeps its logs and topics, and makes the exit code 1.
+ */
 final class TwinChaos {
     /** Seven JVMs start for each seed. */
     static final List<String> JVM_OPTIONS = List.of(
