@@ -181,7 +181,44 @@ public class StreamsConfig extends AbstractConfig {
     /** Value of {@link #ERRORS_SKIP_SCOPE_CONFIG} that skips only the failing step, as Kafka Streams does. */
     public static final String ERRORS_SKIP_SCOPE_STEP = "step";
 
-    /** Value of {@link #ERRORS_SKIP_SCOPE_CONFIG} with which a skipped record leaves only its dead letter. */
+    /**
+     * Value of {@link #ERRORS_SKIP_SCOPE_CONFIG} with which a skipped record leaves only its dead letter.
+     *
+     * <p>The task undoes the record's effects in one of two ways:
+     *
+     * <ul>
+     *   <li><b>Within the transaction</b>, which costs little. That works for output, stateless operators, tables and
+     *       their aggregations, stream-table joins, time and sliding windows that emit every update, and your
+     *       processors if their {@code init} reads no store and their fields hold only the context, built-in stores,
+     *       numbers, strings, instants, durations, enums or loggers. Static fields must be final, and none may be
+     *       volatile. What a processor writes to a static field of another class is an external effect, which no skip
+     *       undoes.
+     *   <li><b>By a rewind</b>, if the record has reached anything else: other joins, sessions, final results, counts
+     *       in hopping windows, suppression, calls, timers, a time to live, an LRU or custom store, or a processor with
+     *       other fields, such as an inner class. The task recreates its processors, repeats the records since its last
+     *       commit with their external effects, leaves the failed record out, and commits. Running calls continue.
+     * </ul>
+     *
+     * <p>If a processor, timer or transformer throws before the record has had any effect, the task does not rewind. It
+     * restores fields of the kinds above, and otherwise warns: validate a record before you change other fields.
+     *
+     * <p>This scope has these limits, besides those in docs/errors/errors.md:
+     *
+     * <ul>
+     *   <li>A task skips only failing steps, and warns, if it has a custom store without a changelog, or if other steps
+     *       get the records of a store that is loaded from its source topic.
+     *   <li>A rewind would lose a punctuation that was scheduled outside {@code init}, so a task that has one also
+     *       skips only failing steps, and warns. The exception is a processor whose {@code init} scans a store: it is
+     *       expected to schedule such punctuations again.
+     *   <li>A derived result that differs after each rewind, such as a session by the wall clock, cannot be left out.
+     *       After four such rewinds, the transaction skips only the failing steps of its results, and the task warns
+     *       once.
+     *   <li>A record's timestamp fires timers before the record runs. Those timers are not undone if the task had to
+     *       commit before it ran the record, as it does when timers have run for a second.
+     *   <li>A task with several inputs takes their records in timestamp order, before it knows that a record fails.
+     *       Reject wrong timestamps in the extractor or with {@code max.timestamp.ahead.ms}.
+     * </ul>
+     */
     public static final String ERRORS_SKIP_SCOPE_RECORD = "record";
 
     /**

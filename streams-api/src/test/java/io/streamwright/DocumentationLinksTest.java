@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class DocumentationLinksTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([\\w./-]*)(?:#([\\w-]+))?\\)");
     private static final Pattern NAMED_PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+    private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+Test)(?:#(\\w+))?`");
 
     @Test
     void everyRelativeLink_hasATarget() throws IOException {
@@ -48,6 +49,30 @@ final class DocumentationLinksTest {
             }
         }
         assertThat(named).isNotEmpty().allMatch(page -> Files.exists(Path.of("..", page)));
+    }
+
+    @Test
+    void everyGuarantee_namesTestsThatExist() throws IOException {
+        List<String> guarantees = Files.readAllLines(Path.of("../docs/start/guarantees.md")).stream()
+                .filter(line -> line.startsWith("|"))
+                .skip(2) // the table's header
+                .toList();
+        List<Path> tests;
+        try (Stream<Path> files = Files.walk(Path.of("../streams-runtime/src/test/java"))) {
+            tests = files.toList();
+        }
+
+        assertThat(guarantees).isNotEmpty().allMatch(NAMED_TEST.asPredicate());
+        Matcher named = NAMED_TEST.matcher(String.join("\n", guarantees));
+        while (named.find()) {
+            Path source = tests.stream()
+                    .filter(file -> file.endsWith(named.group(1) + ".java"))
+                    .findAny()
+                    .orElseThrow(() -> new AssertionError("there is no " + named.group()));
+            if (named.group(2) != null) {
+                assertThat(Files.readString(source)).as(named.group()).containsPattern("void \\w*" + named.group(2));
+            }
+        }
     }
 
     private static List<String> anchors(Path page) throws IOException {

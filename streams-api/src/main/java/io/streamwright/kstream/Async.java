@@ -11,6 +11,15 @@ import org.jspecify.annotations.Nullable;
  * The options of an asynchronous operator, such as {@link KStream#mapValuesAsync(AsyncMapper, Async)}. Immutable. This is a
  * Streamwright extension.
  *
+ * <p>When a task rewinds to skip a record, the other records keep their running calls, results, attempts and backoffs.
+ * A call is repeated in two cases, together with the later calls of its key:
+ *
+ * <ul>
+ *   <li>Its record was not committed, and has another key or value after the rewind.
+ *   <li>Its result was forwarded but not committed, and is neither a string nor a boxed primitive. Your code may have
+ *       changed that object.
+ * </ul>
+ *
  * @param <K> the key of the operator's input
  * @param <V> the value of the operator's input
  */

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The partitioners must match those used to write the tables' topics. They receive a key that is never null and a
  * null value, and must return exactly one partition, or empty to partition by the hash of the serialized key.
  *
+ * <p>With other exception handlers than the defaults, a foreign-key join cannot rely on a subscription being answered.
+ * A row that changes while a response is underway then subscribes again, and the repeated result is left out. It can
+ * still appear after a restart, under a large backlog, or if a serde writes other bytes for the same value.
+ *
  * @param <K> the keys of the left table
  * @param <KO> the keys of the right table: the foreign keys
  */

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All stores share one block cache, unless the setter sets another. The table format's {@code blockCache()} returns
  * a spare one, which the setter may close.
+ *
+ * <p>The index of a table with a time to live keeps the default options and cache. Files from a snapshot or a long
+ * restore keep the default compression until they are compacted.
  */
 public interface RocksDBConfigSetter {
     /** A logger for implementations. */

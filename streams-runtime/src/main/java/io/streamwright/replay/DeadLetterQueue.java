@@ -58,6 +58,36 @@ import org.slf4j.LoggerFactory;
  * or to which a rescale has moved its key, takes it from there. No record is replayed twice, whatever the filters and however often
  * the replay is interrupted, and no other application sees it.
  * {@link DeadLetter.Status} lists the dead letters that a replay leaves out.
+ *
+ * <h2>Tables</h2>
+ *
+ * <p>To find later records of a row's key, the command and the task each read the topic from the row's offset on. After
+ * a replay into a table that is loaded from its source topic, other instances load their copies of the table again. If
+ * records have been deleted from that topic, those instances keep their rows instead, and warn that they lack the
+ * replayed ones.
+ *
+ * <p>A replay repairs a skipped update of a table if an adder or subtractor has failed, or a foreign-key join behind
+ * one of its topics. For a cached update, it also covers the selector of {@code groupBy}, and a filter or mapping
+ * without a store before it; but not with windows, stores with headers or the replacement jars. Any other step between
+ * tables needs a rebuild, as does a row of a fill, and an update that has no dead letter or was too large for one.
+ *
+ * <p>A replayed update follows any later updates of its row. A map or set can then regain a deleted row, and must be
+ * rebuilt.
+ *
+ * <h2>Edits</h2>
+ *
+ * <p>So that a replay undoes no edit, the state keeps hashes of the last 500 edited keys of each store and of the last
+ * 4,000 erased keys, or half as many with schema ids. Records from before older edits are {@code UNORDERED}, as are
+ * those whose key differs from an edited one only in its schema id. A reset, or running an earlier release, removes
+ * these hashes, and the notes of rebuilds. {@code replay} then warns about the dead letters from before.
+ *
+ * <p>An erasure is compared with the record's own key. A store behind a repartition or of your processor may take its
+ * key from the value, so the task names such stores when it replays a record from before an erasure.
+ *
+ * <h2>Memory</h2>
+ *
+ * <p>The heap of the commands and of an instance does not grow with the number of replays. Beyond some ten thousand,
+ * their ids move to files in {@code java.io.tmpdir}, which need up to 400 bytes for each.
  */
 public final class DeadLetterQueue {
     static final String UNORDERED_ROWS = Question.UNORDERED_ROWS.answer();

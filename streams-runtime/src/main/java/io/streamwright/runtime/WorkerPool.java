@@ -47,6 +47,11 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rule: a {@link SlowTasks slow task} shares its worker with no other.</b> A task that hangs keeps its worker, and a
  * new worker gets the other tasks.
  *
+ * <p>A hung task keeps a thread to itself until it has not hung for twelve times {@code max.poll.interval.ms}, or for
+ * good if it has a store without a changelog. An instance can thus have up to eight threads more than
+ * {@code num.stream.threads}. If a second task hangs while it is being closed for that move, the first task cannot
+ * continue until the second has closed.
+ *
  * <p>Thread-safe: changes take one lock, and the worker lists are copy-on-write.
  */
 final class WorkerPool implements TaskHolder {

@@ -39,7 +39,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Compares a savepoint with the inputs that continue at its offsets. It changes nothing. Confined to one thread. */
+/**
+ * Compares a savepoint with the inputs that continue at its offsets. It changes nothing. Confined to one thread.
+ *
+ * <p>It asks about a likely loss, and warns about a doubt:
+ *
+ * <ul>
+ *   <li>The markers of a transactional producer look like removed records, so on Kafka its stream gets only a warning.
+ *   <li>A topic that is no longer compacted is checked like one without DESCRIBE_CONFIGS, unless its producer uses
+ *       transactions.
+ *   <li>A missed deletion is only a warning for a table that was edited, or whose keys may differ from those of its
+ *       input.
+ *   <li>Backups of earlier releases and of Kafka Streams do not tell tables from streams. Their inputs count as
+ *       streams, unless the application has since run on this release.
+ *   <li>If the group's offsets had expired at the backup, the user must choose where to start.
+ * </ul>
+ */
 final class SavedInputs {
     private static final Set<Fate> HANDED_OVER = Set.of(Fate.OUTDATED, Fate.REPLACED, Fate.DELETED);
 

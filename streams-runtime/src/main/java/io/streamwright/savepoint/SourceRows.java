@@ -34,6 +34,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * <p>Such a table is loaded from the records below its offset. After a restore, compaction removes those that have a successor, whose
  * update would then lack its old value. So the restore hands these rows to the task as {@linkplain RowEdits#encodeFormer former rows}.
+ *
+ * <p>They pass through the topic for edits. Without the ACLs for that topic, or after an erasure, the restore asks if
+ * compaction has removed such rows. An application without those ACLs starts with a warning.
  */
 final class SourceRows {
     private static final long NO_SUCCESSOR = Long.MAX_VALUE;

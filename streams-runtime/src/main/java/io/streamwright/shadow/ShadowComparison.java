@@ -37,6 +37,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It notes the ends of the outputs, and then waits until each side has produced all results of the input that the other had read
  * by then. A result from before those ends that still has no counterpart is a difference, and not lag.
+ *
+ * <p>Keys that change during the wait differ if all of them keep getting different values for the same timestamps.
+ * Otherwise such a key agrees if the sides have a value in common, and is undecided if not. A comparison of events
+ * leaves out what the original repeats after a restore or reset. It needs about 50 bytes of temporary disk for each
+ * record.
+ *
+ * <p>If the shadow began with a savepoint, the comparison covers the results since then, or since the shadow's first
+ * start if the original was stopped for the savepoint. It then notices neither an event that the shadow repeats from
+ * before, nor a missing result in a topic that is chosen for each record.
  */
 public final class ShadowComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ShadowComparison.class);

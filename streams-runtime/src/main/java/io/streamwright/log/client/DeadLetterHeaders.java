@@ -33,7 +33,10 @@ public final class DeadLetterHeaders {
     public static final String PARTITION = KAFKA + "partition";
     public static final String OFFSET = KAFKA + "offset";
     public static final String APPLICATION = OWN + "application";
+
+    /** The id of the input topic, if the cluster has given it. */
     public static final String TOPIC_ID = OWN + "topic.id";
+
     public static final String OPERATOR = OWN + "operator";
     public static final String FAILED = OWN + "failed";
     public static final String EFFECTS = OWN + "effects";

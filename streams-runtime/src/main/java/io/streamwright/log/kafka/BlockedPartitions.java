@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * <p>A partition is watched when this client first sees it, and whenever an id cannot be settled there. <b>It stays so
  * until its last stable offset has passed the records that it had then.</b> Nothing is requested for other partitions.
  *
+ * <p>Without READ, it warns of a transaction that was open at the application's start or during an outage, once that
+ * has lasted 10 s longer than {@code transaction.timeout.ms}.
+ *
  * <p>Thread-safe: a race at worst repeats a request.
  */
 final class BlockedPartitions {

@@ -67,6 +67,10 @@ import org.slf4j.LoggerFactory;
  *       is missing then is written. {@link Doubts} has the rule for leaders that list no transactions.
  * </ul>
  *
+ * <p>The first proof takes one {@code ListOffsets} to each leader, and one for the group's partition of
+ * {@code __consumer_offsets}. The second is used after an abort or a restart, if the first takes longer than 100 ms, or
+ * if a leader has acknowledged records without an offset.
+ *
  * <p>Thread-safe.
  */
 final class MissingMarkers {

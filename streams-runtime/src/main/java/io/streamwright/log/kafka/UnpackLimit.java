@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>At half of the limit they pause the consumer, which then goes on to no other partition. Otherwise the same partition could lose its
  * records in every poll.
  *
- * <p>Confined to the polling thread.
- *
  * <p>The dropped records are fetched again. A client supplier chooses its own deserializers, and an interceptor would
  * see the dropped records. With either, nothing is dropped, and a step has one record for each 4 MiB of heap.
+ *
+ * <p>Confined to the polling thread.
  */
 final class UnpackLimit {
     private static final byte[] DROPPED = new byte[0];

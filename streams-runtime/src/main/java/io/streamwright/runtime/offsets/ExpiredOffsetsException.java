@@ -3,7 +3,13 @@ package io.streamwright.runtime.offsets;
 import io.streamwright.errors.StreamsException;
 import java.util.Collection;
 
-/** The application has processed input for which its group no longer has committed offsets. */
+/**
+ * The application has processed input for which its group no longer has committed offsets.
+ *
+ * <p>A start refuses an input without an offset if there is evidence that it was read before. The evidence is the file
+ * {@code committed-offsets} in the state directory, committed changelog records of its task, or a written internal
+ * topic while the application has no offsets at all.
+ */
 final class ExpiredOffsetsException extends StreamsException {
     private static final long serialVersionUID = 1L;
 

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Few applications may change a topic's settings later, so the deletion is tried beforehand, on a scratch topic.
  * Confined to one thread.
+ *
+ * <p>The scratch topic is {@code <application.id>-<number>-streamwright-trial}.
  */
 public final class StreamTimeRetention {
     private static final Logger LOG = LoggerFactory.getLogger(StreamTimeRetention.class);

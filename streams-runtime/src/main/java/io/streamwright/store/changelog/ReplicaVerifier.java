@@ -32,6 +32,11 @@ import org.slf4j.LoggerFactory;
  * restore that starts after deleted records then warns if stream time is so far behind that they may still matter. So does
  * that of a versioned store, whose changelog they compact by their clock.
  *
+ * <p>A store is also rebuilt if its topic has another id or substitute id, if records that it lacks were deleted, or if
+ * the committed offset of a source table was set back. If the id changes under an open store, the application stops. If
+ * the partition ends before the store's position, a global store is rebuilt, while a task stops and keeps its store,
+ * since the log has lost commits. A {@code delete.retention.ms} that cannot be read counts as a day.
+ *
  * <p>Confined to the thread that reads the changelog.
  */
 final class ReplicaVerifier {

@@ -23,6 +23,8 @@ import java.util.function.Function;
  * while the bucket is faster: they grant it {@link #PATIENCE_MS}, and each byte earns some of that back. After that they
  * read their changelogs, and a snapshot that arrives is loaded if it is still ahead.
  *
+ * <p>If the download of a file breaks, that file is requested up to five more times.
+ *
  * <p>Thread-safe.
  */
 public final class Downloads {

@@ -18,6 +18,9 @@ import org.apache.kafka.common.Uuid;
  * <p>When a snapshot is due follows from the bucket's content, so restarts and rebalances neither cause nor postpone one.
  * Uploads need no fencing: a zombie's store also equals its committed changelog at some offset.
  *
+ * <p>A snapshot is replaced when its tail has a fifth as many records as it has rows, when the store has changed and it
+ * is older than half of the changelog's {@code delete.retention.ms}, or when it is a day old.
+ *
  * <p>Thread-safe.
  */
 public final class Uploads {

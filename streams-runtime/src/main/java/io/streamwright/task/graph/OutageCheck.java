@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Tells a bad record from an outage whose exception has no category. A record is at fault only if it keeps failing while
  * the same code accepts a <em>control</em>, which is another record of its topic.
  *
- * <p>Owner: the thread that owns the store.
- *
  * <p>It looks for a control among the oldest and newest 20 of each partition, and the writes of these trials are rolled
  * back. An unclassified outage that affects only some records, and has no network error among its causes, thus looks
  * like bad records.
@@ -36,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       have external effects;
  *   <li>in a global store that started on an empty topic, until a record has been processed.
  * </ul>
+ *
+ * <p>Owner: the thread that owns the store.
  */
 final class OutageCheck {
     private static final int ROUNDS = 2;

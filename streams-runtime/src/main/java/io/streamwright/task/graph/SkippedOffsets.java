@@ -19,10 +19,10 @@ import org.apache.kafka.common.TopicPartition;
  * <p>A record in one of the runs was skipped. Any other record from {@code knownFromOffset} on was accepted. Nothing is
  * known of the rest: other software has processed them, or their run no longer fits into the metadata.
  *
- * <p>Confined to the task's thread.
- *
  * <p>The metadata holds the last 16 runs. A skipped record of which nothing is known becomes a row if it can be
  * processed at the restore.
+ *
+ * <p>Confined to the task's thread.
  */
 public final class SkippedOffsets {
     /** Each takes about 21 characters of the metadata. */

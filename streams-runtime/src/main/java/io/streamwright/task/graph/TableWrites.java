@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>A writer can receive its own update, and write again. That ends when it leaves the value as it is. After {@link #MAX_ROUNDS} the
  * update goes to all nodes but the writer.
  *
+ * <p>Without a cache, a write in response to an update is not forwarded into any branch that leads to a processor that
+ * has written in this way. The tables on that branch miss it too, and a warning names them.
+ *
  * <p>Confined to the task's thread.
  */
 public final class TableWrites {

@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The task's thread appends, seals and releases. Once sealed, the content does not change, and committers read it,
  * one at a time.
+ *
+ * <p>A record is copied three times after it is serialized: into its task's buffer, into the arrays that
+ * {@code KafkaProducer.send} takes, and into the producer's batch. The first copy is needed because a serializer may
+ * reuse its array. The second lets the buffer consist of a few large chunks, which cost the garbage collector little. A
+ * committer pauses briefly when it is four batches ahead of a partition ({@code SendWindow}), because the producer
+ * holds several objects for each waiting record.
  */
 class RecordBuffer {
     private static final int FIRST_CHUNK_BYTES = 512;

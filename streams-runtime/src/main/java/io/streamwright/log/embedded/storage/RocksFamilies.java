@@ -19,8 +19,6 @@ import org.rocksdb.RocksIterator;
 /**
  * An open database with one column family for batches and one per state table.
  *
- * <p>Thread-safe, except that {@link #close} needs exclusive access, which the storage's lock ensures.
- *
  * <p>Format 2 has these families:
  *
  * <ul>
@@ -34,6 +32,8 @@ import org.rocksdb.RocksIterator;
  *   <li>default: the log's id, the number of the latest write, and the deleted bytes that are not yet reclaimed;
  *   <li>format-2, which is empty, and keeps earlier releases from opening the database.
  * </ul>
+ *
+ * <p>Thread-safe, except that {@link #close} needs exclusive access, which the storage's lock ensures.
  */
 final class RocksFamilies implements AutoCloseable {
     private static final byte[] LOG_ID_KEY = name("log-id");

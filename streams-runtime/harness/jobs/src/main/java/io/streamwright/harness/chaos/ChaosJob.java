@@ -40,7 +40,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Kills ledger processes with SIGKILL at random times, then lets one finish and audits the results. */
+/**
+ * Kills ledger processes with SIGKILL at random times, then lets one finish and audits the results.
+ *
+ * <p>{@code --shop --database postgres} runs a shop with HTTP calls and related tables instead, and also kills the
+ * database. {@code --failing-percent 1} fails payments halfway, and kills the replay of their dead letters once. The
+ * audit then checks every balance in the changelog against the payments.
+ *
+ * <p>{@code --switch} switches a ledger under load to its shadow, with two instances on each side. It kills one of each
+ * at steps that the seed chooses, checks that the retired ledger refuses to start, and audits the outputs against the
+ * balances of the new one. It prints the longest silence of any output partition. Measure that with {@code --kills 0},
+ * and with {@code --rows 10000000} for a large state. {@code --kills 6} is enough to hit each side at each step.
+ */
 @Command(name = "chaos", header = "Kills the ledger repeatedly and audits its results.", description = """
                 Runs the ledger in a child process and kills it with SIGKILL, a quarter of the times during startup.
                 The seed fixes the delays, but not what a kill interrupts. On Kafka, three ledgers share the work, and
