@@ -27,6 +27,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.start.Offsets;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,6 +115,8 @@ final class RestorePlan {
         check.conclude();
         check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
+        lines.addAll(repair.warningsOfLocalStores());
+        warnOfIdempotencyKeys();
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
             lines.add("if Kafka Streams is to run this application again, call its cleanUp() on each instance first");
@@ -161,6 +164,24 @@ final class RestorePlan {
                         Question.EMPTY_STORE,
                         store.topic(),
                         "the savepoint lacks changelog " + store.topic() + ". If its store may start empty"));
+    }
+
+    /** A call's idempotency key derives from the offset, key and value of its record, which another topic can repeat. */
+    private void warnOfIdempotencyKeys() {
+        Set<String> calls = new TreeSet<>(Maps.filterValues(
+                        manifest.deployment(),
+                        store -> !store.isOrphaned()
+                                && store.partitioning()
+                                        .filter(rows -> rows.kind() == RowKind.CALLS)
+                                        .isPresent())
+                .keySet());
+        if (!calls.isEmpty()
+                && target.id().equals(manifest.applicationId())
+                && !manifest.topics(Role.INPUT).stream().allMatch(input -> input.isIn(topics))) {
+            lines.add("WARNING: if an input's offsets start over, the calls of " + calls
+                    + " can get the idempotency keys of earlier records with the same offset, key and value."
+                    + " Rename each such operator once it has no pending calls");
+        }
     }
 
     private Rewind rewindOfInputs() {

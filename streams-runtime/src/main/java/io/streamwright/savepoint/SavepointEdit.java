@@ -72,7 +72,7 @@ public final class SavepointEdit implements AutoCloseable {
     private final Map<String, UnaryOperator<byte[]>> recordKeys = new HashMap<>();
     private final FormerKeys formerKeys = new FormerKeys();
     private final Set<String> changedStores = new TreeSet<>();
-    private final Set<String> unforwarded = new TreeSet<>();
+    private final UnemittedChanges unemitted = new UnemittedChanges();
     private final Set<String> rekeyed = new TreeSet<>();
     private final Set<String> dequeued = new TreeSet<>();
     private final EditMarks.Draft marks;
@@ -444,7 +444,13 @@ public final class SavepointEdit implements AutoCloseable {
         // its new one.
         images.removeIf(image -> forwards && image.kind() == RowKind.SUPPRESSED);
         Map<String, Long> counts = new TreeMap<>();
-        images.forEach(image -> counts.put(image.name(), delete(image, key)));
+        for (StoreImage image : images) {
+            long count = delete(image, key);
+            counts.put(image.name(), count);
+            if (count > 0 && !forwards) {
+                unemitted.noteUnforwarded(image);
+            }
+        }
         manifest.topics().stream()
                 .filter(manifest::holdsReplays)
                 .forEach(topic -> counts.put(topic.name(), eraseQueued(topic, key)));
@@ -570,8 +576,10 @@ public final class SavepointEdit implements AutoCloseable {
     private long noteChanges(StoreImage image, long count) {
         if (count > 0) {
             changedStores.add(image.name());
-            if (forwards && !new SavedEdits(image).canForward()) {
-                unforwarded.add(image.name());
+            if (forwards) {
+                unemitted.noteForwarded(image);
+            } else {
+                unemitted.noteUnforwarded(image);
             }
         }
         return count;
@@ -581,9 +589,7 @@ public final class SavepointEdit implements AutoCloseable {
     public List<String> warnings() {
         return step(() -> Streams.concat(
                         changedStores.stream().flatMap(name -> new RecordsUnderway(image(name)).warning().stream()),
-                        unforwarded.stream()
-                                .map(name ->
-                                        name + " is not a table of the application, so its changes emit no update"),
+                        unemitted.warnings(),
                         warningsOfReplays())
                 .toList());
     }

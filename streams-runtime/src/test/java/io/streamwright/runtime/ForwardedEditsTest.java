@@ -471,6 +471,43 @@ final class ForwardedEditsTest {
         });
     }
 
+    @Test
+    void changeIsNotForwarded_warnsOfDerivedStores() throws InterruptedException {
+        run(totals(Table.CACHED));
+        Savepoint saved = save();
+        List<Consumer<SavepointEdit>> changes = List.of(
+                edit -> edit.put(SUMS, "ann", "900"),
+                edit -> edit.delete(SUMS, "ann"),
+                edit -> edit.transform(SUMS, Serdes.String(), row -> "1"),
+                edit -> edit.erase("ann", Serdes.String().serializer()));
+
+        for (Consumer<SavepointEdit> change : changes) {
+            edit(
+                    saved,
+                    change.andThen(edit -> assertThat(edit.warnings())
+                            .singleElement()
+                            .asString()
+                            .contains("stores [total]", "store sums", "--forward")));
+            forward(saved, change.andThen(edit -> assertThat(edit.warnings()).isEmpty()));
+        }
+    }
+
+    @Test
+    void windowsAreEmittedOnClose_warnsOfClosedOnes() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .reduce(ForwardedEditsTest::add, Materialized.as("sums"));
+        run(builder.build());
+
+        forward(save(), edit -> {
+            edit.transform(SUMS, Serdes.String(), row -> "1");
+            assertThat(edit.warnings()).singleElement().asString().contains("store sums", "closed windows");
+        });
+    }
+
     private static Topology totals(Table table) {
         return totals(table, () -> {}, () -> {});
     }

@@ -26,6 +26,7 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.processor.api.Record;
+import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
@@ -36,6 +37,7 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.sink.SinkPosition;
 import io.streamwright.sink.SinkWriter;
 import io.streamwright.sink.TransactionalSink;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.InMemorySink;
@@ -105,6 +107,37 @@ final class SavepointTest {
         harness.runToEnd(concatenation());
 
         assertThat(rows(save("now"))).isEqualTo(Map.of("ann", "acd", "bob", "b", "eve", "e"));
+    }
+
+    @Test
+    void storeHasNoChangelog_restoreAndResetWarnThatItKeepsItsRows() throws InterruptedException {
+        harness.runToEnd(topology(input -> input.groupByKey()
+                .reduce(
+                        String::concat,
+                        Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("texts")
+                                .withLoggingDisabled())));
+        String warning = "WARNING: store texts has no changelog";
+
+        assertThat(Savepoints.of(harness.settings())
+                        .restore(save("saved"), RestoreOptions.defaults().overwriting()))
+                .anyMatch(line -> line.startsWith(warning));
+        assertThat(ApplicationReset.of(harness.settings()).plan().keptLines())
+                .anyMatch(line -> line.startsWith(warning));
+    }
+
+    @Test
+    void inputOfCallsStartsOver_restoreWarnsOfTheirIdempotencyKeys() throws InterruptedException {
+        harness.runToEnd(topology(input -> input.mapValuesAsync(
+                (key, value, call) -> CompletableFuture.completedFuture(value), Async.as("charge"))));
+        Savepoint saved = save("saved");
+
+        assertThat(Savepoints.of(harness.settings())
+                        .restore(saved, RestoreOptions.defaults().overwriting()))
+                .noneMatch(line -> line.contains("idempotency keys"));
+        try (var laptop = new AppHarness(directory.resolve("laptop"))) {
+            assertThat(Savepoints.of(laptop.settings()).restore(saved, FROM_THE_START))
+                    .anyMatch(line -> line.contains("charge") && line.contains("idempotency keys"));
+        }
     }
 
     @Test

@@ -164,6 +164,22 @@ public final class Repair {
         }
     }
 
+    /** Returns a warning for each persistent store without a changelog. Only its instances' disks have its rows. */
+    public List<String> warningsOfLocalStores() {
+        return Maps.filterValues(
+                        before.deployment().stores(),
+                        store -> store.isStore()
+                                && !store.isOrphaned()
+                                && store.topic().isEmpty())
+                .keySet()
+                .stream()
+                .sorted()
+                .map(name -> "WARNING: store " + name
+                        + " has no changelog, so instances keep its present rows, and input that is read again counts twice there."
+                        + " Call cleanUp() on each instance to start it empty")
+                .toList();
+    }
+
     public TopicCreation creation() {
         return creation;
     }

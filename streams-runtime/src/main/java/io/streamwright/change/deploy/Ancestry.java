@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param operators a hash of the kinds of table operators up to the store, whether they are materialized or not
  * @param stores those of the tables before it
  */
-record Ancestry(String operators, Set<String> stores) {
+public record Ancestry(String operators, Set<String> stores) {
     private static final String OPERATORS = "operators";
     private static final String STORES = "tables";
 
@@ -50,7 +50,7 @@ record Ancestry(String operators, Set<String> stores) {
     }
 
     /** Returns the recorded ancestry; empty for a store of an earlier release, and one that no table feeds. */
-    static Optional<Ancestry> in(StoreRecord store) {
+    public static Optional<Ancestry> in(StoreRecord store) {
         return Optional.ofNullable(store.notes().get(OPERATORS))
                 .map(operators -> new Ancestry(operators, store.noted(STORES)));
     }
