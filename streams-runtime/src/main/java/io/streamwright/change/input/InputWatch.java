@@ -111,7 +111,8 @@ public final class InputWatch {
         if (unchecked().isEmpty()) {
             return;
         }
-        CompletableFuture.runAsync(() -> checkTopicsOf(any -> true), background)
+        CompletableFuture.completedFuture(true)
+                .thenRunAsync(() -> checkTopicsOf(any -> true), background)
                 .orTimeout(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     LOG.debug("the last check for lost records has not finished", failure);
