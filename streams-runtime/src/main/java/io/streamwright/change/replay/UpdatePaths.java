@@ -8,11 +8,11 @@ import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.Tables;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the stores that the updates of a table reach. Thread-safe. */
 final class UpdatePaths {
@@ -41,20 +41,25 @@ final class UpdatePaths {
     List<TableOperator> derivedFrom(String node) {
         return reachedFrom(node).stream()
                 .flatMap(name -> Stream.ofNullable(tables.ofNode(name)))
-                .filter(table ->
-                        table.isDerived() && !table.isBuffer() && table.store().isPresent())
+                .filter(UpdatePaths::storesDerivedRows)
                 .toList();
     }
 
-    /** Returns the topics that a node's records reach without passing another table's store. */
+    private static boolean storesDerivedRows(@Nullable TableOperator table) {
+        return table != null
+                && table.isDerived()
+                && !table.isBuffer()
+                && table.store().isPresent();
+    }
+
+    /** Returns the topics that a node's records reach without passing a table that {@link #derivedFrom} returns. */
     List<String> outputsFrom(String node) {
         return outputs.computeIfAbsent(
                 node,
                 any -> topology.outputsOf(flow.from(
                         node,
-                        next -> Optional.ofNullable(tables.ofNode(next))
-                                .flatMap(TableOperator::store)
-                                .isEmpty())));
+                        next -> !(storesDerivedRows(tables.ofNode(next))
+                                && reachedFrom(node).contains(next)))));
     }
 
     private Set<String> reachedFrom(String node) {
