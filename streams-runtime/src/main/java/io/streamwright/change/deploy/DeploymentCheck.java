@@ -567,7 +567,9 @@ public final class DeploymentCheck {
         List<StoreRecord> readers = before.values().stream()
                 .filter(store -> store.inputs().containsKey(topic))
                 .toList();
-        if (!readers.isEmpty()) {
+        boolean listsAllTopics = before.values().stream()
+                .anyMatch(store -> !store.isOrphaned() && store.partitioning().isPresent());
+        if (listsAllTopics || !readers.isEmpty()) {
             return !readers.stream().allMatch(StoreRecord::isOrphaned);
         }
         return topic.endsWith("-repartition")

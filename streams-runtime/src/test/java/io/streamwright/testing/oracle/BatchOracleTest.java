@@ -192,6 +192,19 @@ final class BatchOracleTest {
         check(7_303_171, ",LIFETIME,-STREAMS", directory);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @Tag("slow")
+    @CsvSource({
+        "an update is skipped before a suppression, 8300002",
+        "a deployment adds a repartition topic after another has abandoned one, 8300004",
+    })
+    void seedThatFoundAnErrorAmongAllActions_passes(
+            String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        assertThat(Trial.run(new Choices(seed, Feature.parse("all,LIFETIME"), any -> true), directory))
+                .as(situation)
+                .isEmpty();
+    }
+
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
