@@ -53,6 +53,7 @@ abstract class TransactionFixture {
     @TempDir
     Path directory;
 
+    OwnCommitters committers;
     private TaskWriter writer;
     TaskTransaction transaction;
     TransactionErrorHandler handler = new CategoryTransactionErrorHandler();
@@ -70,7 +71,7 @@ abstract class TransactionFixture {
                 Jitter.NONE);
         var settings =
                 new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
-        var committers =
+        committers =
                 new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock), loops);
         writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -39,6 +40,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     private final TaskId task;
     private final CommitterResources shared;
     private final Loops loops;
+    private final Consumer<OwnCommitter> onClose;
     private final Signal signal = new Signal();
     private final CommitQueue queue;
     private final TaskOpenings openings;
@@ -52,10 +54,11 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     // Volatile: set by the task's thread.
     private volatile boolean closed;
 
-    OwnCommitter(TaskId task, WriterLoad load, CommitterResources shared, Loops loops) {
+    OwnCommitter(TaskId task, WriterLoad load, CommitterResources shared, Loops loops, Consumer<OwnCommitter> onClose) {
         this.task = task;
         this.shared = shared;
         this.loops = loops;
+        this.onClose = onClose;
         this.queue = new CommitQueue(Gathering::new, shared::nowMs, List.of(signal));
         this.openings = new TaskOpenings(shared, none -> {}, signal::raise);
         this.committer = new Committer(
@@ -104,6 +107,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     @Override
     public void close() {
         closed = true;
+        onClose.accept(this);
         signal.raise();
     }
 

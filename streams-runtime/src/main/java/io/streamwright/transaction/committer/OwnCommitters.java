@@ -6,7 +6,6 @@ import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +18,7 @@ public final class OwnCommitters implements Committers {
     private final CommitterResources resources;
     private final Loops loops;
     private final BufferBudget budget;
-    private final Map<TaskId, OwnCommitter> latest = new ConcurrentHashMap<>();
+    private final Set<OwnCommitter> open = ConcurrentHashMap.newKeySet();
 
     /** Never starts, because no transaction is shared. */
     private final Gathering gathering = new Gathering(this, () -> {});
@@ -35,15 +34,15 @@ public final class OwnCommitters implements Committers {
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String id = resources.settings().ownId(task);
         Function<TopicPartition, RecordCheck> checks = resources.support().recordChecks(id);
-        var committer = new OwnCommitter(task, load, resources, loops);
-        latest.put(task, committer);
+        var committer = new OwnCommitter(task, load, resources, loops, open::remove);
+        open.add(committer);
         return new BufferingWriter<>(
                 task, resources.membership().memberSince(), id, committer, () -> new RecordBuffer(budget, checks));
     }
 
     @Override
     public void renewProducers() {
-        latest.values().forEach(OwnCommitter::renewProducer);
+        open.forEach(OwnCommitter::renewProducer);
     }
 
     @Override
