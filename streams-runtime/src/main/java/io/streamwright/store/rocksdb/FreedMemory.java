@@ -39,20 +39,21 @@ final class FreedMemory {
     private final Clock clock;
     private final AtomicLong dueMs = new AtomicLong(Long.MIN_VALUE);
 
-    private FreedMemory(MemoryBudget budget, Clock clock) {
+    FreedMemory(MemoryBudget budget, Clock clock) {
         this.fullBytes = FULL_ABOVE * budget.totalBytes().orElse(Long.MAX_VALUE);
         this.clock = clock;
     }
 
-    /** Call it after work that frees native memory. */
-    void returnIfNeeded() {
+    /** Call it after work that frees native memory. Returns whether the allocator was asked for it. */
+    boolean returnIfNeeded() {
         long due = dueMs.get();
         long startMs = clock.monotonicMs();
         if (startMs < due || !dueMs.compareAndSet(due, NEVER)) {
-            return;
+            return false;
         }
         try {
-            if (anonymousBytes() > fullBytes) {
+            boolean isFull = anonymousBytes() > fullBytes;
+            if (isFull) {
                 ManagementFactory.getPlatformMBeanServer()
                         .invoke(
                                 new ObjectName("com.sun.management:type=DiagnosticCommand"),
@@ -63,8 +64,10 @@ final class FreedMemory {
             dueMs.set(startMs
                     + Longs.constrainToRange(
                             INTERVAL_PER_DURATION * (clock.monotonicMs() - startMs), MIN_INTERVAL_MS, MAX_INTERVAL_MS));
+            return isFull;
         } catch (IOException | JMException unsupported) {
             LOG.debug("this system or JVM cannot return freed native memory", unsupported);
+            return false;
         }
     }
 
