@@ -6,6 +6,8 @@ public enum HeapShare {
     UNCOMMITTED_STATE(10, 64),
     /** The changes of one task that wait for the disk. They are copied while they are written. */
     UNWRITTEN_STATE(16, 16),
+    /** The ranges of deleted keys that the scans of all stores skip. */
+    KEY_GAPS(64),
     /** A fetch from one broker, and the unpacked records after which a poll ends. */
     POLL(64, 8),
     /** One partition's part of a fetch, which a consumer keeps while the partition is paused. */

@@ -51,14 +51,20 @@ public final class StateMemory {
     /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
     private final AtomicInteger flushes = new AtomicInteger();
 
-    private final WriteTurns turns = new WriteTurns(MemoryBudget.PROCESS.writeBatchBytes(), MAX_WAIT_FOR_TURN);
+    private final WriteTurns turns;
 
     private volatile long maxBytes = Long.MAX_VALUE;
     /** The store that has yet to finish {@link Member#evictAhead}, so that not every commit compares all stores. */
     private volatile @Nullable Member evictingAhead;
 
     /** Creates a budget that is separate from the process's. */
-    public StateMemory() {}
+    public StateMemory() {
+        this(new WriteTurns(MemoryBudget.PROCESS.writeBatchBytes(), MAX_WAIT_FOR_TURN));
+    }
+
+    StateMemory(WriteTurns turns) {
+        this.turns = turns;
+    }
 
     synchronized void join(Member member, long configuredBytes) {
         members.put(member, configuredBytes);

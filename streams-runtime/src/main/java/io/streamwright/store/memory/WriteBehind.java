@@ -45,6 +45,8 @@ final class WriteBehind implements AutoCloseable {
     private volatile @Nullable Runnable unconfirmed;
     /** The background write of the pending batch of changes; null if none was started or its result has been read. */
     private @Nullable Future<?> attempt;
+    /** The turn of the pending batch; null if it needs none, or has been hurried. */
+    private WriteTurns.@Nullable Turn turn;
     /**
      * Whether a commit has been only partly applied to the entries in memory, which must then not be written to disk.
      */
@@ -160,6 +162,10 @@ final class WriteBehind implements AutoCloseable {
 
     /** Waits for the batch in flight, and writes it on the calling thread if it failed. */
     void await() {
+        if (turn != null) {
+            turn.hurry();
+            turn = null;
+        }
         Future<?> started = attempt;
         attempt = null;
         if (started != null) {
@@ -189,9 +195,10 @@ final class WriteBehind implements AutoCloseable {
     }
 
     private Runnable takeBatchInTurn() {
-        long bytes = dirtyBytes();
+        WriteTurns.Turn next = memory.turns().turnFor(dirtyBytes());
+        turn = next;
         Runnable write = takeBatch();
-        return () -> memory.turns().run(bytes, write);
+        return () -> next.run(write);
     }
 
     private Runnable takeBatch() {

@@ -1,35 +1,63 @@
 package io.streamwright.store.memory;
 
-import com.google.common.primitives.Ints;
-import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.common.util.concurrent.Monitor;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 
 /**
  * Bounds the bytes that background threads write at once, since RocksDB copies each batch twice before a flush can free it.
  *
- * <p>A batch waits for its turn only for a while, so that a task whose disk is full or slow stops no other. Thread-safe.
+ * <p><b>Rule: a batch waits for its turn only while no worker waits for the batch.</b> So each worker can add one batch to the bound.
+ * The wait also has a time limit, so that a full or slow disk does not keep the commits of other tasks in memory. Thread-safe.
  */
 final class WriteTurns {
-    private final int maxBytes;
+    private final long maxBytes;
     private final Duration maxWait;
-    private final Semaphore freeBytes;
+    private final Monitor monitor = new Monitor();
+    private long runningBytes;
 
     WriteTurns(long maxBytes, Duration maxWait) {
-        this.maxBytes = Ints.saturatedCast(maxBytes);
+        this.maxBytes = maxBytes;
         this.maxWait = maxWait;
-        this.freeBytes = new Semaphore(this.maxBytes);
     }
 
-    void run(long batchBytes, Runnable write) {
-        int bytes = (int) Math.min(batchBytes, maxBytes);
-        boolean hasTurn = Uninterruptibles.tryAcquireUninterruptibly(freeBytes, bytes, maxWait);
+    Turn turnFor(long batchBytes) {
+        return new Turn(Math.min(batchBytes, maxBytes));
+    }
+
+    private void change(Runnable change) {
+        monitor.enter();
         try {
-            write.run();
+            change.run();
         } finally {
-            if (hasTurn) {
-                freeBytes.release(bytes);
+            monitor.leave();
+        }
+    }
+
+    /** The turn of one batch. */
+    final class Turn {
+        private final long bytes;
+        private boolean isAwaited;
+
+        private Turn(long bytes) {
+            this.bytes = bytes;
+        }
+
+        void run(Runnable write) {
+            change(() -> {
+                boolean unused = monitor.waitForUninterruptibly(
+                        monitor.newGuard(() -> isAwaited || runningBytes + bytes <= maxBytes), maxWait);
+                runningBytes += bytes;
+            });
+            try {
+                write.run();
+            } finally {
+                change(() -> runningBytes -= bytes);
             }
+        }
+
+        /** Lets the batch start at once. */
+        void hurry() {
+            change(() -> isAwaited = true);
         }
     }
 }

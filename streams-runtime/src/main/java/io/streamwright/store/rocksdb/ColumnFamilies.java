@@ -14,10 +14,12 @@ import java.util.Set;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBufferManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * A task's open RocksDB database, with one column family per store and one for the stores' changelog offsets. RocksDB
  * requires all families to be opened, so those of removed stores are opened too and left unchanged.
  *
- * <p>Confined to the task's thread, except that {@link DiskSpaceWait} looks after a blocked write.
+ * <p>Confined to the task's thread, except that {@link DiskSpaceWait} looks after a blocked write, and {@link WriteBuffers} flushes.
  */
 final class ColumnFamilies implements AutoCloseable {
     static final String POSITIONS = "positions";
@@ -113,6 +115,17 @@ final class ColumnFamilies implements AutoCloseable {
 
     List<ColumnFamilyHandle> all() {
         return List.copyOf(handles.values());
+    }
+
+    /** Returns false if a config setter has chosen another manager. */
+    boolean isManagedBy(WriteBufferManager manager) {
+        return manager.equals(options.database().writeBufferManager());
+    }
+
+    void flush(boolean waits) throws RocksDBException {
+        try (FlushOptions flushing = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
+            database.flush(flushing, all());
+        }
     }
 
     Path directory() {

@@ -2,12 +2,14 @@ package io.streamwright.store.rocksdb;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.store.committed.KeyRange;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: guarded by this object's monitor. All ranges have a start.
  */
 final class KeyGaps {
-    private static final long MAX_BYTES = 256 << 10;
+
     private static final int GAP_OVERHEAD_BYTES = 160;
 
     /** New rows would cut a gap into any number of pieces, each of which costs a scan one more iterator. */
@@ -32,9 +34,14 @@ final class KeyGaps {
 
     private final NavigableMap<Bytes, Gap> byStart = new TreeMap<>();
     private final SplittableRandom random = new SplittableRandom(0);
+    private final Budget budget;
     private long bytes;
     private long version;
     private boolean isWriting;
+
+    KeyGaps(Budget budget) {
+        this.budget = budget;
+    }
 
     synchronized void startWrite() {
         isWriting = true;
@@ -46,7 +53,7 @@ final class KeyGaps {
         if (gap != null && isBefore(key, gap.range.end())) {
             remove(gap);
             insert(new Gap(gap.range.beyond(key, true), gap.run));
-            if (gap.run.pieces < (bytes < MAX_BYTES / 2 ? MAX_PIECES : 2)) {
+            if (gap.run.pieces < (bytes < budget.bytesPerStore() / 2 ? MAX_PIECES : 2)) {
                 insert(new Gap(gap.range.beyond(Bytes.wrap(key.get().clone()), false), gap.run));
             }
         }
@@ -55,8 +62,12 @@ final class KeyGaps {
     /** Starts a write whose rows are not noted. */
     synchronized void startBulkWrite() {
         startWrite();
+        clear();
+    }
+
+    synchronized void clear() {
         byStart.clear();
-        bytes = 0;
+        resize(0);
     }
 
     /** Ends a write, whether it has succeeded or not. */
@@ -138,18 +149,23 @@ final class KeyGaps {
     private void insert(Gap gap) {
         if (!gap.range.isEmpty()) {
             byStart.put(startOf(gap.range), gap);
-            bytes += gap.bytes();
+            resize(bytes + gap.bytes());
             gap.run.pieces++;
         }
-        while (bytes > MAX_BYTES) { // at random, since scans of many queues take turns
+        while (bytes > budget.bytesPerStore()) { // at random, since scans of many queues take turns
             remove(Iterables.get(byStart.values(), random.nextInt(byStart.size())));
         }
     }
 
     private void remove(Gap gap) {
         byStart.remove(startOf(gap.range));
-        bytes -= gap.bytes();
+        resize(bytes - gap.bytes());
         gap.run.pieces--;
+    }
+
+    private void resize(long next) {
+        budget.stores.addAndGet(Long.signum(next) - Long.signum(bytes));
+        bytes = next;
     }
 
     private static boolean isBefore(Bytes key, @Nullable Bytes end) {
@@ -162,6 +178,25 @@ final class KeyGaps {
 
     private static @Nullable Gap valueOf(Map.@Nullable Entry<Bytes, Gap> entry) {
         return entry == null ? null : entry.getValue();
+    }
+
+    /** Heap that is divided equally among the stores that have gaps. A store shrinks to its part when its gaps next change. */
+    static final class Budget {
+        static final Budget PROCESS = new Budget(HeapShare.KEY_GAPS.bytes());
+
+        /** Choosing a gap to forget takes time in proportion to their number. */
+        private static final long MAX_STORE_BYTES = 256 << 10;
+
+        private final long maxBytes;
+        private final AtomicInteger stores = new AtomicInteger();
+
+        Budget(long maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        private long bytesPerStore() {
+            return Math.min(MAX_STORE_BYTES, maxBytes / Math.max(1, stores.get()));
+        }
     }
 
     /** A run of deletions that a scan has passed, with the number of gaps that remain of it. */

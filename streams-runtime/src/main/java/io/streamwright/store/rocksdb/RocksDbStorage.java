@@ -36,7 +36,6 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -61,6 +60,7 @@ final class RocksDbStorage implements CommittedStorage {
 
     private final DirectoryLock lock;
     private final ColumnFamilies families;
+    private final WriteBuffers.Buffer buffer;
 
     private final Map<String, StoreLayout> layouts = new HashMap<>();
     private final Map<String, RocksDbStore> stores = new HashMap<>();
@@ -79,6 +79,7 @@ final class RocksDbStorage implements CommittedStorage {
     private RocksDbStorage(DirectoryLock lock, ColumnFamilies families) {
         this.lock = lock;
         this.families = families;
+        this.buffer = RocksDbSettings.WRITE_BUFFERS.of(families);
     }
 
     static RocksDbStorage open(
@@ -113,7 +114,7 @@ final class RocksDbStorage implements CommittedStorage {
         RocksDbStore store = new RocksDbStore(name, families);
         stores.put(name, store);
         try {
-            DiskSpaceWait.retry(families, new Ingestion(families, name, withoutLog)::recover);
+            buffer.write(new Ingestion(families, name, withoutLog)::recover);
         } catch (RocksDBException e) {
             throw store.failed("continue a restore", e);
         }
@@ -317,15 +318,15 @@ final class RocksDbStorage implements CommittedStorage {
             }
             expectedBatchBytes = Ints.saturatedCast(batch.getDataSize() * 3 / 2);
             throttle(updates, batch.getDataSize());
-            DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
+            buffer.write(() -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
         } finally {
             updates.forEach(update -> named(update.store()).gaps().endWrite());
         }
         updates.forEach(update -> positions.put(update.store(), update.position()));
-        if (RocksDbSettings.WRITE_BUFFERS.areFull()) {
-            flush(RocksDbSettings.WRITE_BUFFERS.fillTheCache());
+        if (RocksDbSettings.WRITE_BUFFERS.fillTheCache()) {
+            flush(true);
         }
         FreedMemory.PROCESS.returnIfNeeded();
     }
@@ -342,8 +343,8 @@ final class RocksDbStorage implements CommittedStorage {
             putProgress(batch, update);
             throttle(List.of(update), FlushLimits.DEFAULT.writeBufferBytes()); // the usual size of such a file
             named(update.store()).gaps().startBulkWrite();
-            ingestion.prepare(update.changes(), batch);
-            DiskSpaceWait.retry(families, ingestion::finish);
+            buffer.change(() -> ingestion.prepare(update.changes(), batch));
+            buffer.write(ingestion::finish);
         } catch (RocksDBException e) {
             throw named(update.store()).failed("write restored records", e);
         } finally {
@@ -410,12 +411,11 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     private void flush(boolean waits) {
-        RocksDB database = families.database();
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
-            DiskSpaceWait.retry(families, () -> database.flush(options, families.all()));
+        try {
+            buffer.flush(waits);
         } catch (RocksDBException e) {
             throw new ProcessorStateException(
-                    "cannot flush the state in " + database.getName() + ": " + e.getMessage()
+                    "cannot flush the state in " + families.directory() + ": " + e.getMessage()
                             + "; the next start restores what is missing from the changelogs",
                     e);
         }
@@ -434,7 +434,7 @@ final class RocksDbStorage implements CommittedStorage {
             store.gaps().startWrite();
             putPosition(batch, name, 0);
             batch.delete(families.positions(), loadingKey(name));
-            DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
+            buffer.write(() -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw store.failed("empty the store", e);
         } finally {
@@ -465,14 +465,14 @@ final class RocksDbStorage implements CommittedStorage {
             if (!files.isEmpty()) {
                 before.delete(families.positions(), bytesOf(name));
                 before.put(families.positions(), loadingKey(name), new byte[0]);
-                DiskSpaceWait.retry(families, () -> database.write(withoutLog, before));
+                buffer.write(() -> database.write(withoutLog, before));
                 flush(true);
-                DiskSpaceWait.retry(families, () -> SstFiles.ingest(database, store.family(), files));
+                buffer.write(() -> SstFiles.ingest(database, store.family(), files));
             }
             after.delete(families.positions(), loadingKey(name));
             putPosition(after, name, position);
             putCheckpoint(after, name, checkpoint);
-            DiskSpaceWait.retry(families, () -> database.write(withoutLog, after));
+            buffer.write(() -> database.write(withoutLog, after));
         } catch (RocksDBException e) {
             throw store.failed("load a snapshot", e);
         } finally {
@@ -501,7 +501,8 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     private void release() {
-        stores.values().forEach(store -> store.compaction().close());
+        buffer.close();
+        stores.values().forEach(RocksDbStore::release);
         try {
             families.close();
         } finally {

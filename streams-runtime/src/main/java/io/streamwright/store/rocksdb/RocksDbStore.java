@@ -36,7 +36,7 @@ final class RocksDbStore implements CommittedStore {
     private final RocksDbMetrics metrics;
     private final DeferredCompaction compaction;
     private final WriteThrottle throttle;
-    private final KeyGaps gaps = new KeyGaps();
+    private final KeyGaps gaps = new KeyGaps(KeyGaps.Budget.PROCESS);
     private final LongAdder bytesRead = new LongAdder();
 
     private long bytesWritten;
@@ -68,6 +68,12 @@ final class RocksDbStore implements CommittedStore {
         state.totalAndRate("bytes-written", "bytes of keys and values written to RocksDB", () -> bytesWritten);
         state.totalAndRate("bytes-read", "bytes of values looked up in RocksDB", bytesRead::sum);
         metrics.publish(family, state);
+    }
+
+    /** Leaves this store's part of the shared limits to the others. */
+    void release() {
+        compaction.close();
+        gaps.clear();
     }
 
     void countWritten(int bytes) {

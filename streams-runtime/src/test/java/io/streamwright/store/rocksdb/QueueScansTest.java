@@ -128,7 +128,7 @@ final class QueueScansTest {
 
     @Test
     void gapFillsWithRows_scansNeedFewIterators() {
-        var gaps = new KeyGaps();
+        var gaps = new KeyGaps(new KeyGaps.Budget(1 << 20));
         var all = new KeyRange(key(0), null);
         gaps.foundEmpty(all, gaps.version(), true);
 
@@ -140,6 +140,29 @@ final class QueueScansTest {
             next = rest == null ? null : gaps.firstStretch(rest, true);
         }
         assertThat(stretches).isBetween(1, KeyGaps.MAX_PIECES + 1);
+    }
+
+    @Test
+    void twoStoresHaveGaps_shareTheBudgetUntilOneIsCleared() {
+        var budget = new KeyGaps.Budget(10_000);
+        var first = new KeyGaps(budget);
+        var second = new KeyGaps(budget);
+        long alone = keptOfManyGaps(first);
+
+        assertThat(keptOfManyGaps(second)).isPositive().isEqualTo(alone / 2);
+        assertThat(keptOfManyGaps(first)).isEqualTo(alone / 2);
+        second.clear();
+        assertThat(keptOfManyGaps(first)).isEqualTo(alone);
+    }
+
+    private static long keptOfManyGaps(KeyGaps gaps) {
+        List<KeyRange> ranges = IntStream.range(0, 200)
+                .mapToObj(number -> new KeyRange(key(4 * number), key(4 * number + 2)))
+                .toList();
+        ranges.forEach(range -> gaps.foundEmpty(range, gaps.version(), true));
+        return ranges.stream()
+                .filter(range -> gaps.firstStretch(range, true) == null)
+                .count();
     }
 
     @Test
