@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /** Measures the live threads of one kind in another JVM, on Linux. A figure is NaN if the system does not tell. */
 enum JvmThreads {
     COMPILERS("CompilerThre"),
-    COLLECTORS("^(GC|G1) "),
+    /** The serial collector of a small container runs on the VM thread. */
+    COLLECTORS("^(GC |G1 |VM Thread)"),
     ROCKSDB("^rocksdb:");
 
     private static final Pattern CPU_NANOS = Pattern.compile("^(\\d+)");
