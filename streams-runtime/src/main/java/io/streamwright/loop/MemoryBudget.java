@@ -25,6 +25,9 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
     /** Batches that are being written, flushes, compactions and the allocator's free lists come on top of the cache. */
     private static final int NATIVE_BYTES_PER_CACHE_BYTE = 3;
 
+    /** Keeps a margin as large as the cache, since those uses come in bursts. */
+    private static final int AVAILABLE_BYTES_PER_CACHE_BYTE = NATIVE_BYTES_PER_CACHE_BYTE + 1;
+
     /** Beyond its usual size, the cache leaves room for the kernel's cache of the compressed files. */
     private static final int SPARE_BYTES_PER_CACHE_BYTE = 6;
 
@@ -64,7 +67,7 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
         long wantedBytes =
                 Math.max(USUAL_CACHE_BYTES, Math.min(spareBytes / SPARE_BYTES_PER_CACHE_BYTE, heapBytes / 2));
         return Longs.constrainToRange(
-                (spareBytes - JVM_BYTES) / NATIVE_BYTES_PER_CACHE_BYTE, MIN_CACHE_BYTES, wantedBytes);
+                (spareBytes - JVM_BYTES) / AVAILABLE_BYTES_PER_CACHE_BYTE, MIN_CACHE_BYTES, wantedBytes);
     }
 
     /** Returns how much all tasks together may pass to RocksDB at once. */
