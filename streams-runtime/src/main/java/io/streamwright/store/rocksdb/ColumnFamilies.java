@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * A task's open RocksDB database, with one column family per store and one for the stores' changelog offsets. RocksDB
  * requires all families to be opened, so those of removed stores are opened too and left unchanged.
  *
- * <p>Confined to the task's thread, except that {@link DiskSpaceWait} looks after a blocked write, and {@link WriteBuffers} flushes.
+ * <p>Confined to the task's thread, except that {@link DiskSpaceWait} looks after a blocked write, and {@link UnflushedRows} flushes.
  */
 final class ColumnFamilies implements AutoCloseable {
     static final String POSITIONS = "positions";

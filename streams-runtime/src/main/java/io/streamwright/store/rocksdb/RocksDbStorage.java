@@ -60,7 +60,7 @@ final class RocksDbStorage implements CommittedStorage {
 
     private final DirectoryLock lock;
     private final ColumnFamilies families;
-    private final WriteBuffers.Buffer buffer;
+    private final UnflushedRows.Buffer buffer;
 
     private final Map<String, StoreLayout> layouts = new HashMap<>();
     private final Map<String, RocksDbStore> stores = new HashMap<>();
@@ -79,7 +79,7 @@ final class RocksDbStorage implements CommittedStorage {
     private RocksDbStorage(DirectoryLock lock, ColumnFamilies families) {
         this.lock = lock;
         this.families = families;
-        this.buffer = RocksDbSettings.WRITE_BUFFERS.of(families);
+        this.buffer = UnflushedRows.PROCESS.of(families);
     }
 
     static RocksDbStorage open(
