@@ -3,7 +3,6 @@ package io.streamwright.cli;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.shadow.ShadowCleanup;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +24,8 @@ final class ClearUpCommand implements Runnable {
     @Mixin
     ApplicationOptions application = new ApplicationOptions();
 
-    @Option(
-            names = "--original-config-file",
-            paramLabel = "FILE",
-            description = "The original's settings, if it has another user.")
-    Optional<Path> originalFile = Optional.empty();
+    @Mixin
+    OriginalOptions original = new OriginalOptions();
 
     @Option(names = "--accept", paramLabel = "NAME", split = ",", description = ApplicationOptions.ACCEPT)
     Set<String> accepted = new HashSet<>();
@@ -49,9 +45,9 @@ final class ClearUpCommand implements Runnable {
             Properties settings = application.settings(Optional.empty());
             String id = settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG);
             ShadowCleanup tool = ShadowCleanup.of(settings).accepting(accepted).withProgress(streams.err()::println);
-            if (originalFile.isPresent()) {
-                tool = tool.withOriginalSettings(application.settingsIn(originalFile.get(), id));
-            }
+            tool = original.settings(application, id)
+                    .map(tool::withOriginalSettings)
+                    .orElse(tool);
             List<String> lines = dryRun ? tool.plan() : tool.run();
             lines.forEach(streams.out()::println);
             if (lines.isEmpty()) {

@@ -5,7 +5,6 @@ import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.shadow.ShadowSwitch;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -25,11 +24,8 @@ final class SwitchCommand implements Runnable {
     @Mixin
     ApplicationOptions application = new ApplicationOptions();
 
-    @Option(
-            names = "--original-config-file",
-            paramLabel = "FILE",
-            description = "The original's settings, if it has another user.")
-    Optional<Path> originalFile = Optional.empty();
+    @Mixin
+    OriginalOptions original = new OriginalOptions();
 
     @Option(
             names = "--correct",
@@ -72,9 +68,9 @@ final class SwitchCommand implements Runnable {
                     .correcting(tables)
                     .accepting(accepted)
                     .withProgress(streams.err()::println);
-            if (originalFile.isPresent()) {
-                tool = tool.withOriginalSettings(application.settingsIn(originalFile.get(), id));
-            }
+            tool = original.settings(application, id)
+                    .map(tool::withOriginalSettings)
+                    .orElse(tool);
             if (dryRun) {
                 tool.plan().forEach(streams.out()::println);
                 streams.out().println("dry run: nothing was changed");
