@@ -29,6 +29,16 @@ public final class ExpiringRecords {
                 .toList();
     }
 
+    /** Returns a sentence with its remedy if the settings of an application's deployment topic are hidden. */
+    public static Optional<String> doubt(LogTopics topics, String applicationId) {
+        return Optional.of(DeploymentTopic.nameFor(applicationId))
+                .filter(topic -> topics.names().contains(topic)
+                        && topics.effectiveConfig(topic).isEmpty())
+                .map(topic -> "topic " + topic
+                        + " cannot be checked without DESCRIBE_CONFIGS. If it was created by hand, make sure that it has cleanup.policy=compact, or application "
+                        + applicationId + " will forget the switch");
+    }
+
     private static Optional<String> finding(LogTopics topics, String topic, String applicationId) {
         String finding = "retention deletes the records of topic " + topic + ", so application " + applicationId
                 + " forgets its switches, deployments or replays. Run: streamwright topics alter " + topic

@@ -138,7 +138,9 @@ final class InstanceStart {
                         deployment.fills().recorded()),
                 log.forBookkeeping(),
                 services.clock(),
-                threads.background());
+                threads.background(),
+                loss -> shadow.ifPresent(
+                        start -> start.recordLoss(loss, services.clock().nowMs())));
         cleanup.add(inputs::close); // runs after the instance has left its group, so it delays no takeover
         var definitions = new TaskDefinitions(
                 services,

@@ -7,6 +7,7 @@ import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.DrainRun;
 import io.streamwright.change.command.RunningInstances;
 import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.deploy.AcceptedChanges;
 import io.streamwright.control.Cut;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
@@ -83,6 +84,11 @@ final class Party implements AutoCloseable {
 
     private static long sum(Map<TopicPartition, Long> offsets) {
         return offsets.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns whether the settings exempt an output from corrections. */
+    boolean sparesOutput(String topic) {
+        return AcceptedChanges.of(settings).has(AcceptedChanges.Kind.OUTPUT, topic);
     }
 
     DeadLetterQueue deadLettersIn(String topic) {

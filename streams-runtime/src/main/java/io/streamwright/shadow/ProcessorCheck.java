@@ -4,9 +4,11 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Events;
+import io.streamwright.control.Rewind;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
@@ -20,7 +22,7 @@ import java.util.TreeSet;
  *
  * <p><b>Rule: both sides hold the same records only if they have the same stores, and have had the same records in the same order.</b>
  */
-record ProcessorCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, boolean shadowHasReplayed) {
+record ProcessorCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, boolean hasLaterReplays) {
     private static final String RISK = ". If their results around the switch may be missing or repeated";
 
     void ask(Preflight check) {
@@ -39,20 +41,24 @@ record ProcessorCheck(Party original, Party shadow, ShadowRecord.Beginning begin
                     "wall-clock",
                     Set.of(),
                     "the processors behind " + new TreeSet<>(own.values())
-                            + " may hold other records back on each side, because of a replay, a reset, a restore or the original's offset reset policy. Start the shadow from a new savepoint"
+                            + " may hold other records back on each side, because of a replay, a reset, a rescale, a move or the original's offset reset policy. Start the shadow from a new savepoint"
                             + RISK);
         }
     }
 
-    /** A replayed record arrives wherever its task happens to be. */
+    /** A replayed record arrives wherever its task happens to be. The return to an own savepoint only repeats the same work. */
     private boolean haveHadTheSameRecords() {
-
-        Events theirs = original.readImage().events();
+        History history = History.of(original.application.log(), original.id());
+        Events theirs = history.image().events();
+        boolean hasReadInOrder = theirs.lastReplays().isEmpty()
+                && theirs.rewinds().values().stream().allMatch(Rewind::isToOwnSavepoint);
         boolean sharePast = beginning.hasState()
-                || (theirs.lastReplays().isEmpty()
-                        && theirs.rewinds().isEmpty()
-                        && inputsBy(OperatorTime.LATE_START, original).isEmpty());
-        return sharePast && !shadowHasReplayed;
+                ? hasReadInOrder
+                        || theirs.rewinds()
+                                .tailMap(history.positionOfSavepoint(beginning.savedMs()))
+                                .isEmpty()
+                : hasReadInOrder && inputsBy(OperatorTime.LATE_START, original).isEmpty();
+        return sharePast && !hasLaterReplays;
     }
 
     /** Returns an input for each value that the tasks have reported under a name. */

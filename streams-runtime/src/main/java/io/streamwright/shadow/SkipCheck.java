@@ -17,6 +17,7 @@ import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.change.replay.SkipMarks;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
@@ -27,17 +28,23 @@ import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Compares what the two sides of a switch have skipped and replayed. Confined to one thread.
  *
  * <p><b>Rule: both must lack the same records, and the shadow must have a dead letter of its own for each.</b> A replay after the switch then
- * applies it once. Records are known by their content, since the offsets of internal topics differ between the sides.
+ * applies it once. Records are known by their content, since the offsets of internal topics differ between the sides. Skips without a
+ * dead letter are compared by their {@linkplain SkipMarks checksum}.
  */
 final class SkipCheck {
     /** The outputs are silent while the dead letters are read. */
@@ -49,14 +56,21 @@ final class SkipCheck {
     private final Preflight check;
     private final Optional<String> topic;
 
-    private boolean shadowHasReplayed;
+    private final Optional<String> ownTopic;
+    private boolean hasFoundReplays;
 
     SkipCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, Preflight check) {
         this.original = original;
         this.shadow = shadow;
         this.beginning = beginning;
         this.check = check;
-        this.topic = original.deadLetterTopic.or(() -> shadow.deadLetterTopic);
+        this.ownTopic = topicOf(shadow);
+        this.topic = topicOf(original).or(() -> ownTopic);
+    }
+
+    /** The command's settings need not be those of the instances. */
+    private static Optional<String> topicOf(Party side) {
+        return SkipMarks.topicIn(side.drain().offsets(), side.topics().names()).or(() -> side.deadLetterTopic);
     }
 
     /**
@@ -65,33 +79,47 @@ final class SkipCheck {
      * @param uncorrected the outputs that will not get the results that only the shadow has
      */
     void run(Set<String> uncorrected) {
+        boolean correctsAll = uncorrected.stream().allMatch(output -> ownTopic.equals(Optional.of(output)));
+        compareChecksums(correctsAll);
         // The original has a copy too if it was a shadow once.
         Set<String> theirTopics = Sets.intersection(
                 topic.map(name -> Set.of(name, new ShadowTopics(original.id()).copyOf(name)))
                         .orElse(Set.of()),
                 original.topics().names());
-        Set<String> ownTopics = shadow.deadLetterTopic
-                .map(new ShadowTopics(shadow.id())::copyOf)
-                .map(Set::of)
-                .orElse(Set.of());
+        Set<String> ownTopics =
+                ownTopic.map(new ShadowTopics(shadow.id())::copyOf).map(Set::of).orElse(Set.of());
         try {
             if (sizeOf(original, theirTopics) + sizeOf(shadow, ownTopics) > MAX_DEAD_LETTERS) {
                 ask("there are too many dead letters or replays of " + Sets.union(theirTopics, ownTopics)
                         + " to compare them. Check with dead-letters list that both sides have the same");
             } else {
-                compare(
-                        new Skips(original, theirTopics),
-                        new Skips(shadow, ownTopics),
-                        uncorrected.stream().allMatch(output -> topic.equals(Optional.of(output))));
+                compare(new Skips(original, theirTopics), new Skips(shadow, ownTopics), correctsAll);
+                compareResults(theirTopics, ownTopics);
             }
         } catch (AuthorizationException denied) {
             ask("the dead letters of the two sides cannot be compared (" + Causes.message(denied) + "). Grant the ACL");
         }
     }
 
-    /** Returns whether the run has found a replay of one of the shadow's own dead letters. */
-    boolean shadowHasReplayed() {
-        return shadowHasReplayed;
+    private void compareChecksums(boolean correctsAll) {
+        long own = SkipMarks.checksumIn(shadow.drain().offsets());
+        if (own == SkipMarks.checksumIn(original.drain().offsets())) {
+            return;
+        }
+        if (own != 0) {
+            ask(
+                    "the shadow has skipped records without a dead letter, and " + original.id()
+                            + " is not known to have skipped the same. See the logs of both, fix the cause, and reset the shadow or restore a new savepoint");
+        } else if (!correctsAll) {
+            ask(
+                    "only " + original.id()
+                            + " has skipped records without a dead letter, so the outputs lack their results. Name the tables with --correct");
+        }
+    }
+
+    /** Returns whether the run has found a replay on either side that the shadow's savepoint, if it has one, lacks. */
+    boolean hasFoundReplays() {
+        return hasFoundReplays;
     }
 
     private static long sizeOf(Party side, Set<String> topics) {
@@ -101,7 +129,7 @@ final class SkipCheck {
     }
 
     private void compare(Skips theirs, Skips own, boolean correctsAll) {
-        shadowHasReplayed = !own.replayed.isEmpty();
+
         if (theirs.replays.containsValue(ReplayState.QUEUED) || own.replays.containsValue(ReplayState.QUEUED)) {
             ask("replayed dead letters are still queued. Try again when the tasks have taken them");
         }
@@ -109,6 +137,7 @@ final class SkipCheck {
         // A savepoint has the ids of the replays before it. Each later one must be of a record that the shadow has read
         // itself.
         long later = Sets.difference(theirs.taken(), own.taken()).size();
+        hasFoundReplays = later > 0 || !own.replayed.isEmpty();
         long lacking = later
                 - theirs.replayed.stream().map(Failure::content).filter(wasRead).count();
         if (lacking > 0 && (beginning.skipsInput() || topic.isEmpty())) {
@@ -145,28 +174,63 @@ final class SkipCheck {
                 + ", replay the shadow's dead letters first, with its own settings";
     }
 
+    /** Compares the skips of derived results by their keys, since caches give each side other values. */
+    private void compareResults(Set<String> theirTopics, Set<String> ownTopics) {
+        Set<Bytes> keys =
+                keysOfResults(shadow, ownTopics, copy -> beginning.endOffsets().getOrDefault(copy, 0L));
+        if (!keys.isEmpty()) {
+            keys.removeAll(keysOfResults(original, theirTopics, any -> 0));
+        }
+        if (!keys.isEmpty()) {
+            ask("only the shadow has skipped derived results of " + keys.size()
+                    + " keys, which any stores behind them lack. See its dead letters in " + ownTopics
+                    + ", fix the cause, and reset it or restore a new savepoint");
+        }
+    }
+
+    /** Returns the keys of the skipped results that no replay repeats in full. */
+    private static Set<Bytes> keysOfResults(Party side, Set<String> topics, ToLongFunction<TopicPartition> starts) {
+        Set<Bytes> keys = new HashSet<>();
+        scan(side, topics, starts, record -> {
+            var headers = new DeadLetterHeaders(record.headers());
+            Predicate<String> has = name -> !headers.text(name).isEmpty();
+            if (headers.text(DeadLetterHeaders.FAILED).equals("derived")
+                    && !has.test(DeadLetterHeaders.ATTEMPT)
+                    && (has.test(DeadLetterHeaders.OUTDATED) || !has.test(DeadLetterHeaders.HELD))) {
+                keys.add(Bytes.wrap(Objects.requireNonNullElse(record.key(), Bytes.EMPTY)));
+            }
+        });
+        return keys;
+    }
+
+    private static void scan(
+            Party side, Set<String> topics, ToLongFunction<TopicPartition> starts, Consumer<LogRecord> visitor) {
+        side.topics()
+                .stableOffsets(side.application.partitionsOf(topics))
+                .forEach((partition, end) -> CommittedScan.scan(
+                        side.application.log(),
+                        partition,
+                        Math.min(end, starts.applyAsLong(partition)),
+                        end,
+                        record -> {
+                            visitor.accept(record);
+                            return true;
+                        }));
+    }
+
     /** Returns the test of whether the original has skipped a record after the shadow's beginning. */
     private Predicate<HashCode> readByShadow() {
         if (!beginning.skipsInput()) {
             return any -> true;
         }
         Set<HashCode> records = new HashSet<>();
-        original.topics()
-                .stableOffsets(
-                        original.application.partitionsOf(topic.map(Set::of).orElse(Set.of())))
-                .forEach((partition, end) -> CommittedScan.scan(
-                        original.application.log(),
-                        partition,
-                        Math.min(end, beginning.expectedFrom(partition)),
-                        end,
-                        record -> {
-                            if (new DeadLetterHeaders(record.headers())
-                                    .text(DeadLetterHeaders.REPLAY)
-                                    .isEmpty()) {
-                                records.add(contentOf(record));
-                            }
-                            return true;
-                        }));
+        scan(original, topic.map(Set::of).orElse(Set.of()), beginning::expectedFrom, record -> {
+            if (new DeadLetterHeaders(record.headers())
+                    .text(DeadLetterHeaders.REPLAY)
+                    .isEmpty()) {
+                records.add(contentOf(record));
+            }
+        });
         return records::contains;
     }
 

@@ -2,6 +2,8 @@ package io.streamwright.shadow;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.Inventory;
+import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
@@ -12,6 +14,8 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateGaps;
+import io.streamwright.task.input.LossMark;
+import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,11 +31,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     static final String PARTIAL_STATE = "partial-state";
 
     void ask(Preflight check) {
-        ask(
-                check,
-                partialInputs(),
-                "the shadow's state may lack records of ",
-                ": it began behind them without a savepoint, or retention or compaction had removed them. Start it from a new savepoint");
+        askAboutLosses(check, partialInputs());
         ask(
                 check,
                 Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
@@ -47,6 +47,24 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 globalsBeforeStores(),
                 "the shadow has computed its stores without the former rows of the global tables on ",
                 ". Start it from a savepoint");
+    }
+
+    /** Asks about the input that the shadow has lost while it caught up. */
+    void askAtCut(Preflight check) {
+        askAboutLosses(
+                check,
+                ShadowRecord.require(shadow.application.log(), new ShadowTopics(shadow.id()))
+                        .beginning()
+                        .partialInputs()
+                        .orElse(Set.of()));
+    }
+
+    private void askAboutLosses(Preflight check, Set<String> known) {
+        ask(
+                check,
+                Sets.union(known, expiredInputs()),
+                "the shadow's state may lack records of ",
+                ": it began behind them without a savepoint of the original, or retention or compaction had removed them. Start it from a new savepoint");
     }
 
     private static void ask(Preflight check, Set<String> names, String before, String after) {
@@ -74,6 +92,15 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         .filter(InputLoss::isLikely)
                         .map(InputLoss::topic)
                         .collect(Collectors.toSet()));
+    }
+
+    /** Returns the inputs of the tasks that retention has overtaken. The original has written the results of those without state. */
+    private Set<String> expiredInputs() {
+        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        return Sets.filter(
+                Inventory.topicsOf(Maps.filterValues(shadow.application.offsets(), LossMark::isIn)
+                        .keySet()),
+                topic -> readers.uses().containsRow(topic) || OwnTopics.isRepartition(shadow.id(), topic));
     }
 
     /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -47,6 +48,7 @@ final class SwitchCheck {
     private final Preflight check;
     private final Set<String> outputs;
     private final Set<String> namedAsNew = new HashSet<>();
+    private final List<PostponedComparison> postponed = new ArrayList<>();
 
     SwitchCheck(Party original, Party shadow, ShadowRecord record, SwitchOptions options) {
         this.original = original;
@@ -160,6 +162,11 @@ final class SwitchCheck {
     private List<String> warnings(Deployment recorded, Deployment own) {
         Optional<RecordedTopics> ofOriginal = recorded.topics();
         List<String> lines = new ArrayList<>(warningsOfNewOutputs());
+        Sets.filter(tables, table -> !shadow.isUnwritten(table))
+                .forEach(
+                        table -> lines.add(
+                                "--correct deletes the keys of " + table
+                                        + " that the shadow lacks, also those of other producers. If it has any, stop here and leave it out"));
         ofOriginal
                 .map(topics -> Sets.difference(declared(topics.outputs()), outputs))
                 .filter(dropped -> !dropped.isEmpty())
@@ -173,6 +180,9 @@ final class SwitchCheck {
                 .filter(topic -> !shadow.isUnwritten(topic))
                 .ifPresent(topic -> lines.add("the dead letters of " + original.id() + " in " + topic
                         + " cannot be replayed once it is retired (docs/change/shadows.md)"));
+        List.of(original, shadow)
+                .forEach(party ->
+                        ExpiringRecords.doubt(party.topics(), party.id()).ifPresent(lines::add));
         return Lists.transform(lines, line -> "WARNING: " + line);
     }
 
@@ -230,17 +240,19 @@ final class SwitchCheck {
         Set<String> uncorrected = Sets.difference(outputs, tables);
         var skips = new SkipCheck(original, shadow, record.beginning(), check);
         skips.run(uncorrected);
-        new ProcessorCheck(original, shadow, record.beginning(), skips.shadowHasReplayed()).ask(check);
-        List<String> lines = new TableCheck(
-                        shadow,
-                        record,
-                        original.readImage().deployment(),
-                        shadow.readImage().deployment(),
-                        check)
-                .compare(uncorrected);
+        new ProcessorCheck(original, shadow, record.beginning(), skips.hasFoundReplays()).ask(check);
+        Deployment theirs = original.readImage().deployment();
+        Deployment own = shadow.readImage().deployment();
+        new StateCheck(shadow, record, theirs, own).askAtCut(check);
+        List<String> lines = new TableCheck(shadow, record, theirs, own, check).compare(uncorrected, postponed::add);
         check.conclude();
         return Stream.concat(lines.stream(), warningsOfNewOutputs().stream().map(line -> "WARNING: " + line))
                 .toList();
+    }
+
+    /** Compares the tables that were too large for the cut, while the successor runs. */
+    void afterSwitch(Consumer<String> progress) {
+        postponed.forEach(comparison -> comparison.run(progress));
     }
 
     private void askAboutInputs(Set<String> ofOriginal, Set<String> ofShadow) {

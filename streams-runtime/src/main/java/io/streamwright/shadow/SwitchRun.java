@@ -98,13 +98,14 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 shadow.stopAt(cut, Map.of());
             }
             shadow.release(Optional.of(cut));
-            return true;
         } catch (RuntimeException failure) {
             throw new SwitchException(
                     "the switch is unfinished, and neither application may read input until you run it again: "
                             + Causes.message(failure),
                     failure);
         }
+        check.afterSwitch(options.progress());
+        return true;
     }
 
     boolean cancel() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,6 +39,13 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     /** Asks unless a correction will give an output exactly the shadow's rows. */
     void beforeCorrecting(String output) {
+        if (shadow.sparesOutput(output)) {
+            check.ask(
+                    "other-producers",
+                    Set.of(),
+                    "deployment.accepted.changes protects the rows of other producers in output " + output
+                            + ", which --correct would delete or replace. If it has none");
+        }
         ShadowRecord.Beginning beginning = record.beginning();
         boolean knowsFirstRows = !beginning.skipsInput()
                 || beginning.exactOutputs().contains(output)
@@ -56,7 +64,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     }
 
     /** Checks the outputs that are not corrected, while neither side writes. Returns the lines to report. */
-    List<String> compare(Set<String> outputs) {
+    List<String> compare(Set<String> outputs, Consumer<PostponedComparison> postpone) {
         List<String> lines = new ArrayList<>();
         long left = MAX_COMPARED_RECORDS;
         // A new output has a warning of its own.
@@ -64,6 +72,8 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 Sets.filter(outputs, name -> described(own, name).isPresent() && !shadow.isUnwritten(name))) {
             Optional<String> gap = gapInCopy(output);
             Optional<String> doubt = doubtAbout(output);
+            Optional<String> obstacle = obstacleToComparing(output);
+            var comparison = new TableCorrection(shadow, record.beginning(), output);
             long records = recordsToCompare(output);
             // A copy that lacks the earlier rows cannot dispel a doubt.
             boolean canTell = doubt.isEmpty() || !record.beginning().skipsInput();
@@ -72,28 +82,40 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         output,
                         gap.get()
                                 + ". Reset the shadow to the beginning of its inputs, or write the table to a new topic");
-            } else if (canTell && records <= left && isComparable(output)) {
+            } else if (canTell && records <= left && obstacle.isEmpty()) {
                 left -= records;
-                TableCorrection.Differences rows = new TableCorrection(shadow, record.beginning(), output).count();
+                TableCorrection.Differences rows = comparison.count();
                 if (rows.exist()) {
                     doubt.or(() -> Optional.of("no update will remove the keys that the shadow lacks")
                                     .filter(any -> rows.surplus() > 0))
                             .ifPresentOrElse(
                                     cause ->
                                             ask(output, cause + ", and there are " + rows + ". Name it with --correct"),
-                                    () -> lines.add("WARNING: "
-                                            + TableOutput.warning(
-                                                    output, "it differs from the shadow's copy, with " + rows)));
+                                    () -> lines.add(warningOf(output, rows)));
                 }
+            } else if (doubt.isPresent()) {
+                ask(output, doubt.get() + ". Name it with --correct");
+            } else if (obstacle.isPresent()) {
+                lines.add(notCompared(output, obstacle.get()));
             } else {
-                doubt.ifPresentOrElse(
-                        cause -> ask(output, cause + ". Name it with --correct"),
-                        () -> lines.add(
-                                "output " + output
-                                        + " is not compared. If the new code computes other rows, each key keeps its old one until it changes"));
+                lines.add("output " + output + " is large, and is compared only at the end of this run");
+                postpone.accept(new PostponedComparison(
+                        comparison,
+                        output,
+                        shadow.settledEnds(Set.of(output, new ShadowTopics(shadow.id()).copyOf(output)))));
             }
         }
         return lines;
+    }
+
+    static String warningOf(String output, TableCorrection.Differences rows) {
+        return "WARNING: " + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows);
+    }
+
+    static String notCompared(String output, String cause) {
+        return "WARNING: output " + output + " is not compared (" + cause
+                + "). If the new code computes other rows, each key keeps its old one until it changes. "
+                + TableOutput.remedy(output);
     }
 
     /** Returns why the shadow may have changed rows without writing them to its copy. */
@@ -162,14 +184,16 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .sum();
     }
 
-    /** If several branches write an output, their order decides the last value of a key. */
-    private boolean isComparable(String output) {
+    private Optional<String> obstacleToComparing(String output) {
         var access = new Preflight(shadow.application, Set.of(), SwitchException::new);
         access.need(output, AclOperation.READ);
-        return access.missingAcls().isEmpty()
-                && !described(own, output)
-                        .flatMap(TableOutput::obstacle)
-                        .equals(Optional.of(TableOutput.Obstacle.SHARED));
+        if (!access.missingAcls().isEmpty()) {
+            return Optional.of("this user lacks READ on it");
+        }
+        return described(own, output)
+                .flatMap(TableOutput::obstacle)
+                .filter(TableOutput.Obstacle.SHARED::equals)
+                .map(any -> "several branches write it, whose order decides a key's last value");
     }
 
     private void ask(String output, String cause) {

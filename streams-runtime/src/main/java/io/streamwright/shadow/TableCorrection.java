@@ -40,6 +40,9 @@ final class TableCorrection {
     private final String copy;
     private final List<Consumer<TransactionalWriter>> batch = new ArrayList<>();
 
+    /** A key with a record from these offsets on has the successor's row. */
+    private Map<TopicPartition, Long> liveFrom = Map.of();
+
     private long batchBytes;
     private long changed;
     private long surplus;
@@ -55,6 +58,12 @@ final class TableCorrection {
     /** Compares the two topics, and writes nothing. Call either this or {@link #run}, once. */
     Differences count() {
         return compare(shadow.settledEnds(Set.of(output, copy)), any -> {});
+    }
+
+    /** Like {@link #count} while the successor writes. It leaves out the keys that were written since the cut. */
+    Differences countUnchangedSince(Map<TopicPartition, Long> cutEnds) {
+        liveFrom = cutEnds;
+        return count();
     }
 
     void run(Consumer<String> progress) {
@@ -132,6 +141,9 @@ final class TableCorrection {
                 early.put(print.place().partition(), print);
             }
         }
+        if (hasLiveRecord(output, present) || hasLiveRecord(copy, copied)) {
+            return;
+        }
         Map<Integer, Fingerprint> wanted = copied.isEmpty() ? early : copied;
         if (wanted.isEmpty() && !knowsFirstRows) {
             undecided++;
@@ -165,6 +177,13 @@ final class TableCorrection {
                                 Math.max(latestMs, from.timestamp()))));
             }
         });
+    }
+
+    private boolean hasLiveRecord(String topic, Map<Integer, Fingerprint> latest) {
+        return latest.values().stream()
+                .map(Fingerprint::place)
+                .anyMatch(place -> place.offset()
+                        >= liveFrom.getOrDefault(new TopicPartition(topic, place.partition()), Long.MAX_VALUE));
     }
 
     private void writeNextPartition(PeekingIterator<Fingerprint> wanted, Map<TopicPartition, Long> ends) {

@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.input.InputQueues;
+import io.streamwright.task.input.LossMark;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.EventTime;
@@ -32,6 +33,9 @@ record TaskIntake(
         TableGate tables = gate.isOpen() ? null : context.rollback().register(gate);
         TaskOrders orders = offsets.add(
                 new TaskOrders(instance.orders(), instance.upstream()::inputPartitions, queues, time, tables));
+        if (instance.orders().latest().writesCopies()) {
+            offsets.add(new LossMark(inputs, instance.orders()));
+        }
         context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
         return new TaskIntake(inputs, time, offsets, tables, orders);
     }

@@ -73,7 +73,7 @@ final class PackageMap {
             savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct
             drain         : . errors log control change.command
             replay        : . log loop topology change.replay task.sink control change.command change.deploy change.input
-            shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct
+            shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct change.deploy
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay drain shadow change.command
             jdbc          : PUBLIC

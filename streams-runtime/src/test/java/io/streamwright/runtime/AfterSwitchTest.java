@@ -308,6 +308,7 @@ final class AfterSwitchTest {
         LogTopics hidden =
                 RestrictedLog.withUsualAcls("app").around(harness.log()).topics();
         assertThat(ExpiringRecords.findings(hidden, "app")).isEmpty();
+        assertThat(ExpiringRecords.doubt(hidden, "app")).isPresent();
 
         topics.deleteRecordsBefore(Map.of(DeploymentTopic.partitionOf("app"), 1L));
 

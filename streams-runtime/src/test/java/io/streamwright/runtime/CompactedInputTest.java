@@ -491,7 +491,7 @@ final class CompactedInputTest {
                 layout,
                 "app",
                 new DeploymentTopic(harness.log(), "app").read().deployment().stores());
-        return new InputWatch(() -> readers, log, new ManualClock(), background);
+        return new InputWatch(() -> readers, log, new ManualClock(), background, loss -> {});
     }
 
     private static int formatOf(Savepoint savepoint) throws IOException {

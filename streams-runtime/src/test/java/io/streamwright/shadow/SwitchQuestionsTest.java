@@ -21,12 +21,16 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
@@ -40,6 +44,7 @@ import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -73,6 +78,9 @@ final class SwitchQuestionsTest {
 
     private SimulatedApp original;
     private SimulatedApp shadow;
+    private Map<String, String> inputSettings = Map.of();
+    private boolean hasDeadLetters = true;
+    private int outputPartitions = 1;
     private boolean isFixed;
     private long timestamp;
 
@@ -215,6 +223,176 @@ final class SwitchQuestionsTest {
         run(tool().correcting(Set.of("out")));
 
         assertThat(values("out")).endsWith(111L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void skipWithoutADeadLetter_asksUnlessBothHaveSkippedIt(boolean byBoth) {
+        hasDeadLetters = false;
+        startOriginal(sums(in -> byBoth ? failing(in.repartition()) : in), 11, BAD);
+        startShadow(sums(in -> failing(in.repartition())));
+        shadow.stop(true);
+        startShadow(sums(in -> failing(in.repartition())));
+
+        if (byBoth) {
+            run(tool());
+        } else {
+            assertAsks("dead-letters", "without a dead letter");
+        }
+    }
+
+    @Test
+    void skipWithoutADeadLetterPrecedesTheSavepoint_needsNoQuestion() {
+        hasDeadLetters = false;
+        startOriginal(sums(in -> failing(in.repartition())), 11, BAD);
+        restore(save());
+        startShadow(sums(in -> failing(in.repartition())));
+        write(BAD);
+
+        run(tool());
+    }
+
+    @Test
+    void skipInATopicThatTheCommandIsNotGiven_asks() {
+        startOriginal(sums(in -> in), 11, BAD);
+        startShadow(sums(this::failing));
+        Map<?, ?> settings = new HashMap<>(shadow.settingsOfTools());
+        settings.remove(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
+
+        assertThatThrownBy(() -> run(tool(settings))).hasMessageContaining("the shadow has skipped 1");
+    }
+
+    @Test
+    void skipOfADerivedResultBeforeAStore_asks() {
+        startOriginal(sums(in -> sumsOf(in).toStream()), BAD);
+        startShadow(sums(in -> failing(sumsOf(in).toStream())));
+
+        assertAsks("dead-letters", "derived results of 1 keys");
+    }
+
+    @Test
+    void runningShadowIsOvertakenByRetention_asksAlsoAfterARestart() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        produce(100);
+        original.committedOffsets().keySet().stream()
+                .map(original.cluster()::partition)
+                .forEach(input -> input.deleteBefore(input.endOffset()));
+        write(10);
+        shadow.stop(true);
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "may lack records of [in]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void largeTable_warnsOfTheRowsThatStayDifferent(long factor, boolean warns) {
+        outputPartitions = 51;
+        startOriginal(sums(in -> in), 111);
+        original.write(List.of(new ProducerRecord<>("in", null, timestamp, "b", 1L)));
+        startShadow(sums(in -> in.mapValues(value -> factor * value)));
+
+        run(tool().withProgress(line -> {
+            lines.add(line);
+            if (line.startsWith("the switch is complete")) {
+                write(1);
+            }
+        }));
+
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith("WARNING"))
+                .hasSize(warns ? 1 : 0)
+                .allMatch(line -> line.contains("1 keys to update"));
+    }
+
+    @Test
+    void shadowIsRestoredFromItsOwnSavepoint_asks() {
+        startOriginal(sums(in -> in), 100);
+        original.committedOffsets()
+                .forEach((input, read) -> original.cluster().partition(input).deleteBefore(read.offset()));
+        startShadow(sums(in -> in));
+        write(1);
+        shadow.stop(false);
+        shadow.savepoints()
+                .restore(
+                        shadow.savepoints().create(directory.resolve("own")),
+                        RestoreOptions.defaults().overwriting());
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "may lack records of [in]");
+    }
+
+    @Test
+    void correctionOfAnOutputWithOtherProducers_warnsAndAsksIfTheSettingsNameIt() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        Map<Object, Object> settings = new HashMap<>(shadow.settingsOfTools());
+        settings.put(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "output:out");
+
+        assertThat(tool().correcting(Set.of("out")).plan()).anyMatch(line -> line.contains("other producers"));
+        assertThatThrownBy(tool(settings).correcting(Set.of("out"))::plan)
+                .hasMessageContaining("--accept other-producers");
+    }
+
+    @Test
+    void processorOfTheOriginalIsResetAfterTheSavepoint_asks() {
+        startOriginal(batches(in -> in), 1);
+        restore(save());
+        original.stop(false);
+        DisturbedReset.run(
+                ApplicationReset.of(original.settingsOfTools()).readingAllInputs(StartingPoint.latest()),
+                original.settingsOfTools(),
+                original.logOfTools(),
+                false);
+        original.deploy(original.blueprint());
+        startShadow(batches(in -> in));
+        write(2);
+
+        assertAsks("wall-clock", "may hold other records back");
+    }
+
+    @Test
+    void runningShadowIsOvertakenByCompaction_asks() {
+        inputSettings = Map.of("cleanup.policy", "compact");
+        startOriginal(sums(in -> in));
+        startShadow(sums(in -> in));
+        write(1);
+        original.stop(false);
+        original.runFor(15_000);
+        produce(100);
+        produce(10);
+        original.committedOffsets().keySet().stream()
+                .map(original.cluster()::partition)
+                .forEach(input -> input.clean(input.endOffset(), false));
+        original.deploy(original.blueprint());
+        original.runFor(15_000);
+
+        assertAsks("partial-state", "may lack records of [in]");
+    }
+
+    @Test
+    void processorOfTheOriginalIsRestored_needsNoQuestion() {
+        startOriginal(batches(in -> in), 1);
+        Savepoint saved = save();
+        write(2);
+        original.stop(false);
+        original.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+        original.deploy(original.blueprint());
+        startShadow(batches(in -> in));
+
+        run(tool());
+    }
+
+    @Test
+    void processorOfTheOriginalGetsAReplayAfterTheSavepoint_asks() {
+        startOriginal(batches(this::failing), 1);
+        restore(save());
+        startShadow(batches(in -> in));
+        write(BAD, 2);
+        replay(original);
+
+        assertAsks("wall-clock", "may hold other records back");
     }
 
     @Test
@@ -414,7 +592,9 @@ final class SwitchQuestionsTest {
     private void startOriginal(Consumer<StreamsBuilder> code, long... values) {
         var settings = new Properties();
         settings.put("consumer.auto.offset.reset", "earliest");
-        settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "dead");
+        if (hasDeadLetters) {
+            settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "dead");
+        }
         settings.put(
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                 LogAndContinueProcessingExceptionHandler.class);
@@ -424,8 +604,9 @@ final class SwitchQuestionsTest {
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, 100);
         original = new SimulatedApp(build(code), settings, directory, 1);
         shadow = original.addApplication("next", build(code), Map.of(StreamsConfig.SHADOW_OF_CONFIG, "app"));
-        original.createTopic("in", 2);
-        List.of("other", "out", "dead").forEach(topic -> original.createTopic(topic, 1));
+        original.cluster().topics().create(new TopicSpec("in", 2, inputSettings));
+        original.createTopic("out", outputPartitions);
+        List.of("other", "dead").forEach(topic -> original.createTopic(topic, 1));
         original.deploy(build(code));
         write(values);
     }
@@ -472,6 +653,10 @@ final class SwitchQuestionsTest {
     }
 
     private ShadowSwitch tool() {
+        return tool(shadow.settingsOfTools());
+    }
+
+    private ShadowSwitch tool(Map<?, ?> settings) {
         LogProvider ofRunning = Proxies.mapping(
                 LogProvider.class,
                 shadow.logOfTools(SimulatedInstance::withFrequentLookups),
@@ -482,7 +667,7 @@ final class SwitchQuestionsTest {
                     }
                     return call.get();
                 }));
-        return ShadowSwitch.of(shadow.settingsOfTools(), ofRunning).withProgress(lines::add);
+        return ShadowSwitch.of(settings, ofRunning).withProgress(lines::add);
     }
 
     private void run(ShadowSwitch tool) {
@@ -508,6 +693,12 @@ final class SwitchQuestionsTest {
 
     private static Consumer<StreamsBuilder> sums(UnaryOperator<KStream<String, Long>> before) {
         return builder -> sumsOf(before.apply(builder.stream("in"))).toStream().to("out");
+    }
+
+    private static Consumer<StreamsBuilder> batches(UnaryOperator<KStream<String, Long>> before) {
+        return builder -> before.apply(builder.addStateStore(TIMERS.builder()).stream("in"))
+                .process(Batches::new, TIMERS.name())
+                .to("out");
     }
 
     private static KTable<String, Long> sumsOf(KStream<String, Long> in) {

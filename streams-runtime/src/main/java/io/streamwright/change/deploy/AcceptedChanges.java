@@ -5,10 +5,10 @@ import io.streamwright.StreamsConfig;
 import java.util.Set;
 
 /** The entries of {@code deployment.accepted.changes}. The bare name of a store or topic accepts all of its changes. */
-record AcceptedChanges(Set<String> entries) {
+public record AcceptedChanges(Set<String> entries) {
 
     /** What an entry gives up. Users' settings have these names. */
-    enum Kind {
+    public enum Kind {
         STATE,
         KEYS,
         VALUES,
@@ -21,11 +21,11 @@ record AcceptedChanges(Set<String> entries) {
         }
     }
 
-    static AcceptedChanges of(StreamsConfig config) {
+    public static AcceptedChanges of(StreamsConfig config) {
         return new AcceptedChanges(Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG)));
     }
 
-    boolean has(Kind kind, String name) {
+    public boolean has(Kind kind, String name) {
         return entries.contains(kind.entryFor(name)) || entries.contains(name);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -52,6 +54,7 @@ public final class InputWatch {
     private final LogClient log;
     private final Clock clock;
     private final Executor background;
+    private final Consumer<InputLoss> onMissed;
     private final Set<String> ignoredTopics;
     private final Map<Reader, OffsetGap> waiting = new ConcurrentSkipListMap<>(Reader.ORDER);
     private final Map<Reader, Long> notBeforeMs = new ConcurrentHashMap<>();
@@ -62,12 +65,22 @@ public final class InputWatch {
     // Guarded by this.
     private final Set<String> reported = new HashSet<>();
 
-    /** Takes a supplier of the present readers, since a pattern can match further topics. */
-    public InputWatch(Supplier<LiveReaders> readers, LogClient log, Clock clock, Executor background) {
+    /**
+     * Takes a supplier of the present readers, since a pattern can match further topics.
+     *
+     * @param onMissed gets each loss of unprocessed records after its warning. It may block, and a failure of the log repeats the check
+     */
+    public InputWatch(
+            Supplier<LiveReaders> readers,
+            LogClient log,
+            Clock clock,
+            Executor background,
+            Consumer<InputLoss> onMissed) {
         this.readers = readers;
         this.log = log;
         this.clock = clock;
         this.background = background;
+        this.onMissed = onMissed;
         this.ignoredTopics = readers.get().inputsWithoutState();
     }
 
@@ -160,7 +173,11 @@ public final class InputWatch {
                     new InputLookups(log, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()));
             liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
             inCheck.forEach((reader, gap) -> {
-                present.lossesAt(gap, lookups).forEach(loss -> warn(loss, reader));
+                List<InputLoss> losses = present.lossesAt(gap, lookups);
+                losses.forEach(loss -> warn(loss, reader));
+                if (!reader.isLoading) {
+                    losses.forEach(onMissed);
+                }
                 inCheck.remove(reader);
             });
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile

@@ -104,7 +104,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     /** Makes a new task take its replays, as soon as the feed has one for it. */
     public static void connect(ReplayFeed feed, TaskAccess task) {
-        var skips = new TaskSkips(feed, task);
+        var marks = new SkipMarks(task);
+        task.addKeeper(marks);
+        var skips = new TaskSkips(feed, task, marks);
         task.nodes().assessSkipsWith(skips);
         Runnable start = () -> new TaskReplays(feed, task, skips).start();
         task.context()

@@ -42,6 +42,7 @@ final class TaskSkips implements SkipImpact {
 
     private final ReplayFeed feed;
     private final TaskAccess task;
+    private final SkipMarks marks;
     private final Set<String> reported = new HashSet<>();
     private final Set<String> reportedAwaiting = new HashSet<>();
     private final Set<String> reportedOvertaken = new HashSet<>();
@@ -58,9 +59,10 @@ final class TaskSkips implements SkipImpact {
      */
     private record Lack(List<String> awaiting, List<String> outdated) {}
 
-    TaskSkips(ReplayFeed feed, TaskAccess task) {
+    TaskSkips(ReplayFeed feed, TaskAccess task, SkipMarks marks) {
         this.feed = feed;
         this.task = task;
+        this.marks = marks;
     }
 
     @Override
@@ -113,7 +115,8 @@ final class TaskSkips implements SkipImpact {
     }
 
     @Override
-    public void skipped(FaultContext at, DeadLetterFacts facts, boolean hasDeadLetter) {
+    public void skipped(FaultContext at, DeadLetterFacts facts, Set<String> deadLetterTopics) {
+        marks.skipped(at, deadLetterTopics);
         Lack lack = lackAfter(at, facts);
         reportOutdated(lack.outdated);
         if (facts.emission()
@@ -121,7 +124,7 @@ final class TaskSkips implements SkipImpact {
                 .isPresent()) {
             reportOutputs(feed.updates().outputsFrom(stoppedAt(at, facts.emission())));
         }
-        if (hasDeadLetter) {
+        if (!deadLetterTopics.isEmpty()) {
             reportAwaiting(lack.awaiting);
         } else {
             reportOutdated(lack.awaiting);

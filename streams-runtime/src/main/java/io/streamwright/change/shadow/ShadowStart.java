@@ -53,6 +53,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,9 @@ import org.slf4j.LoggerFactory;
 public final class ShadowStart {
     private static final Logger LOG = LoggerFactory.getLogger(ShadowStart.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** A rescale moves about half of the keys or more, so a partition with this many in their place has no earlier records. */
+    private static final int CONCLUSIVE_KEYS = 100;
 
     private final Blueprint topology;
     private final StreamsConfig config;
@@ -188,6 +192,20 @@ public final class ShadowStart {
                 names.copyOf("*"));
     }
 
+    /** Adds a loss that a running instance has found to the {@link ShadowRecord}, so that a switch asks about it. */
+    public void recordLoss(InputLoss loss, long nowMs) {
+        ShadowRecord.read(log, names).filter(any -> loss.isLikely()).ifPresent(before -> {
+            var next = new ShadowRecord(
+                    before.original(),
+                    before.beginning().lacking(Set.of(loss.topic())),
+                    before.inputs(),
+                    before.formerInputs());
+            if (!next.equals(before)) {
+                write(Optional.of(before), next, nowMs);
+            }
+        });
+    }
+
     private DeploymentImage ownImage() {
         return new DeploymentTopic(log, names.id()).read();
     }
@@ -196,7 +214,10 @@ public final class ShadowStart {
         var topic = new DeploymentTopic(log, original);
         DeploymentImage image = topic.readIfAllowed();
         if (image.presence() == DeploymentImage.Presence.HIDDEN) {
-            LOG.warn("the inputs and rescales of {} are unknown without READ on topic {}", original, topic.name());
+            LOG.warn(
+                    "the inputs, rescales and retirement of {} are unknown without READ on topic {}",
+                    original,
+                    topic.name());
         }
         return image;
     }
@@ -248,13 +269,21 @@ public final class ShadowStart {
                         left -> !left.hasStarted() && left.original().equals(original))
                 .map(ShadowRecord::beginning);
         restored.ifPresent(saved -> ends.putAll(saved.endOffsets()));
+        // Nothing tells what the state of another application lacks, or that of an earlier run of this shadow.
+        boolean hasOtherState = restored.isEmpty()
+                && areOfTasks(offsets)
+                && before.filter(left -> !left.hasStarted()).isPresent();
+        Set<String> unknown = hasOtherState
+                ? InputReaders.of(topology, layout, names.id()).uses().rowKeySet()
+                : Set.of();
         return new ShadowRecord.Beginning(
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
+                restored.map(ShadowRecord.Beginning::savedMs).orElse(0L),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
-                Optional.of(partialInputs(layout, offsets)));
+                Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));
     }
 
     /** By the time of a switch, the inputs no longer show what the shadow has found in them. A restore has checked its rows. */
@@ -305,20 +334,28 @@ public final class ShadowStart {
         ImmutableSortedMap.copyOf(ends, Comparator.comparingInt(TopicPartition::partition))
                 .forEach((input, end) -> {
                     long formerEnd = Math.min(end, formerEnds.applyAsLong(input.partition()));
-                    if (!CommittedScan.scan(
-                            log,
-                            input,
-                            requireNonNull(starts.get(input)),
-                            formerEnd,
-                            record -> record.offset() >= formerEnd
-                                    || record.key() == null
-                                    || KeyPartitioner.partition(record.key(), ends.size()) == input.partition())) {
+                    if (hasMovedKey(input, requireNonNull(starts.get(input)), formerEnd, ends.size())) {
                         throw refusal("a rescale has spread the keys of input " + topic
                                 + " over partitions. Start from a savepoint from after the rescale."
                                 + " If neither the partition nor the order of a key's records matters, list the topic in "
                                 + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
                     }
                 });
+    }
+
+    private boolean hasMovedKey(TopicPartition input, long startOffset, long endOffset, int partitions) {
+        Set<Bytes> inPlace = new HashSet<>();
+        boolean hasReadAll = CommittedScan.scan(log, input, startOffset, endOffset, record -> {
+            if (record.offset() >= endOffset || record.key() == null) {
+                return true;
+            }
+            if (KeyPartitioner.partition(record.key(), partitions) != input.partition()) {
+                return false;
+            }
+            inPlace.add(Bytes.wrap(record.key()));
+            return inPlace.size() < CONCLUSIVE_KEYS;
+        });
+        return !hasReadAll && inPlace.size() < CONCLUSIVE_KEYS;
     }
 
     private List<TopicPartition> partitionsOf(Set<String> wanted) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
@@ -87,8 +88,10 @@ public final class DeadLetterOutput {
                 skip.at(),
                 facts,
                 described.stream()
-                        .anyMatch(deadLetter ->
-                                DeadLetterHeaders.areIn(deadLetter.headers().toArray())));
+                        .filter(deadLetter ->
+                                DeadLetterHeaders.areIn(deadLetter.headers().toArray()))
+                        .map(ProducerRecord::topic)
+                        .collect(Collectors.toSet()));
         return described;
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.task.fault;
 
+import java.util.Set;
 import org.apache.kafka.common.header.Headers;
 
 /** Knows what the skip of a failure means for the stores behind it. Confined to the task's thread. */
@@ -10,6 +11,6 @@ public interface SkipImpact {
     /** Adds what a replay needs to know to the headers of a dead letter. */
     void describe(FaultContext at, DeadLetterFacts facts, Headers headers);
 
-    /** Called for each skip, with whether it has left a dead letter of the built-in format. */
-    default void skipped(FaultContext at, DeadLetterFacts facts, boolean hasDeadLetter) {}
+    /** Called for each skip, with the topics of its dead letters of the built-in format. */
+    default void skipped(FaultContext at, DeadLetterFacts facts, Set<String> deadLetterTopics) {}
 }

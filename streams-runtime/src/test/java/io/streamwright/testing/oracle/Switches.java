@@ -49,6 +49,9 @@ final class Switches implements AutoCloseable {
     private boolean isFromSavepoint;
     private int shadows;
 
+    /** Whether an instance has warned of a gap since the shadow was added. With a retention of 0 for tombstones, a marker suffices. */
+    private boolean wasWarnedOfGap;
+
     Switches(Choices choices, Application application, Repairs repairs, LiveCommands commands, Tally tally) {
         this.choices = choices;
         this.application = application;
@@ -102,6 +105,10 @@ final class Switches implements AutoCloseable {
                         "(?s)(application|shadow) " + shadow.app().id() + ": (?!output \\S+ is not filled).*");
     }
 
+    void hear(String warning) {
+        wasWarnedOfGap |= warning.startsWith("input ") && warning.contains("min.compaction.lag.ms");
+    }
+
     /** Starts a shadow, or deploys another version of the present one. */
     void startShadow(Step step) {
         application.startIfStopped();
@@ -125,6 +132,7 @@ final class Switches implements AutoCloseable {
 
     private void addShadow(Step step, boolean fromSavepoint) {
         isFromSavepoint = fromSavepoint;
+        wasWarnedOfGap = false;
         shadow = application.addShadow(++shadows == 1 ? "shadow" : "shadow-v" + shadows, fromSavepoint);
         if (fromSavepoint) {
             application.bystanders().awaitResult();
@@ -223,7 +231,12 @@ final class Switches implements AutoCloseable {
             }
             startOver(step);
             // The dead letters that still wait are those that no replay takes.
-            if (!attempt(step, question -> question.equals("dead-letters") || shadow.tolerates(question))) {
+            // Nothing is cleaned during this action, so the new shadow's gaps are markers.
+            if (!attempt(
+                    step,
+                    question -> question.equals("dead-letters")
+                            || (question.equals("partial-state") && wasWarnedOfGap)
+                            || shadow.tolerates(question))) {
                 throw new Violation(NO_NEEDLESS_QUESTION, "it asks again after the user has followed its advice");
             }
         }
@@ -273,10 +286,12 @@ final class Switches implements AutoCloseable {
         boolean followsAnAction = switch (question) {
             case "partial-state" ->
                 hasTaken(Action.EDIT, Action.REPLAY, Action.CLEAN)
+                        || (wasWarnedOfGap && finding.contains("may lack records of"))
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)
-                        || (hasTaken(Action.MOVE, Action.SWITCH) && finding.contains("under the ids"));
+                        || (hasTaken(Action.MOVE, Action.SWITCH) && finding.contains("under the ids"))
+                        || (shadow.explains("wall-clock") && finding.contains("derived results"));
             case "uncorrected", "partial-correction" -> !isUnchanged();
             default -> false;
         };
