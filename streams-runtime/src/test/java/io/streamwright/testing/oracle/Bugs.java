@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import java.util.function.BooleanSupplier;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ final class Bugs {
 
     private Predicate<String> isBroken = any -> false;
     private boolean needsReplay;
+private BooleanSupplier hasLaterDeadLetters = () -> false;
 
     Bugs(Choices choices, Consumer<String> events) {
         this.choices = choices;
@@ -61,10 +63,12 @@ final class Bugs {
 
     /** Returns whether a dead letter may be waiting. */
     boolean needReplay() {
-        return needsReplay;
+        return needsReplay || hasLaterDeadLetters.getAsBoolean();
     }
 
-    void replayed() {
+    /** The dead letter of a record that failed before the fix can commit after the replay has begun. */
+void replayed(BooleanSupplier hasMissedSome) {
+hasLaterDeadLetters = hasMissedSome;
         needsReplay = false;
     }
 

@@ -377,9 +377,10 @@ final class TableApplication implements Application {
     @Override
     public boolean replay(BooleanSupplier command) {
         bugs.fix();
-        boolean isDone = command.getAsBoolean();
+        int deadLetters = app.committedRecords(FailingRecords.TOPIC).size();
+boolean isDone = command.getAsBoolean();
         if (isDone) {
-            bugs.replayed();
+            bugs.replayed(() -> app.committedRecords(FailingRecords.TOPIC).size() > deadLetters);
         }
         return isDone;
     }
