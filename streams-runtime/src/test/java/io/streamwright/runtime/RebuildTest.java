@@ -221,6 +221,22 @@ final class RebuildTest {
     }
 
     @Test
+    void unnamedTableBehindAnotherIsRemoved_theOtherIsNotRebuilt() {
+        UnaryOperator<KTable<String, String>> latest =
+                table -> table.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row);
+        run(builder -> {
+            KTable<String, String> kept = latest.apply(orders(builder));
+            to("a", kept);
+            to("b", latest.apply(kept));
+        });
+        int results = harness.readBytes("a").size();
+
+        run(builder -> to("a", latest.apply(orders(builder))));
+
+        assertThat(harness.readBytes("a")).isNotEmpty().hasSize(results);
+    }
+
+    @Test
     void unnamedCountAndSumWithoutOutputsSwapPlaces_warns() {
         Consumer<KGroupedStream<String, String>> count = KGroupedStream::count;
         Consumer<KGroupedStream<String, String>> sum = grouped -> grouped.aggregate(

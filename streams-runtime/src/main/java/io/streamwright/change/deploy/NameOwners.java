@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,9 +59,7 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
     private Optional<String> move(String from, String to) {
         StoreRecord old = requireNonNull(before.get(from));
         StoreRecord next = requireNonNull(now.get(to));
-        Set<String> outputs = Sets.filter(
-                old.outputs(),
-                output -> now.values().stream().anyMatch(any -> any.outputs().contains(output)));
+        Set<String> outputs = remainingOutputsOf(old);
         boolean hasMoved = old.shape().equals(next.shape())
                 && !Collections.disjoint(old.sources(), next.sources())
                 && !outputs.isEmpty()
@@ -87,9 +86,32 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
         Map<String, StoreRecord> changed = new HashMap<>(Maps.filterKeys(used(), name -> !now.containsKey(name)));
         changed.putAll(Maps.filterKeys(now, isAdded::test));
         return Maps.filterKeys(changed, PendingWorkCheck.peersOf(store, old, changed)::contains).values().stream()
-                .anyMatch(peer -> !next.outputs().containsAll(old.outputs())
+                .anyMatch(peer -> !isKnownByOutputs(store, old)
                         || (peer.outputs().equals(old.outputs())
                                 && Ancestry.in(peer).equals(Ancestry.in(next))));
+    }
+
+    /** Outputs that have left the topology raise no doubt, as long as the others tell the store from its peers. */
+    private boolean isKnownByOutputs(String store, StoreRecord old) {
+        Set<String> remaining = remainingOutputsOf(old);
+        boolean isUnique = !remaining.isEmpty()
+                && Stream.of(used(), now)
+                        .allMatch(stores -> PendingWorkCheck.peersOf(store, old, stores).stream()
+                                .filter(peer -> !peer.equals(store))
+                                .noneMatch(peer -> Sets.intersection(
+                                                remainingOutputsOf(requireNonNull(stores.get(peer))), outputsOf(used()))
+                                        .equals(remaining)));
+        return reaches(now, store, isUnique ? remaining : old.outputs());
+    }
+
+    private Set<String> remainingOutputsOf(StoreRecord store) {
+        return Sets.intersection(store.outputs(), outputsOf(now));
+    }
+
+    private static Set<String> outputsOf(Map<String, StoreRecord> stores) {
+        return stores.values().stream()
+                .flatMap(store -> store.outputs().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether a store of the previous deployment may have changed hands. */
