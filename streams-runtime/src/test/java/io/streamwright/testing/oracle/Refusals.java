@@ -27,8 +27,21 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
         if (finding.startsWith("  topic ")) { // its unread records may be needed by a table that is not rebuilt
             return next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
-        return running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
+        return hasOtherSerde(finding, running, next)
+                || hasOtherSerde(finding, next, running)
+                || running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
                 || next.views().stream().anyMatch(view -> names(finding, view) && wouldLackRows(view, running));
+    }
+
+    /** A generated name can pass between a count and a sum, whose serdes differ. A rebuild has to read the rows that it clears. */
+    private static boolean hasOtherSerde(String finding, Version counting, Version summing) {
+        return finding.contains("[values:KTABLE-AGGREGATE")
+                && hasUnnamed(counting, Operator.COUNT)
+                && hasUnnamed(summing, Operator.SUM);
+    }
+
+    private static boolean hasUnnamed(Version version, Operator operator) {
+        return version.views().stream().anyMatch(view -> view.operator() == operator && view.hasGeneratedStore());
     }
 
     private static boolean names(String finding, View view) {
