@@ -67,6 +67,13 @@ public final class RetainedInput {
         public static final State EMPTY = new State(Long.MAX_VALUE, any -> List.of(() -> KeyIndex.EMPTY));
     }
 
+    /** Which keys of a table have no record in the input, from the best finding to the worst. */
+    private enum MissingKeys {
+        NONE,
+        UNKNOWN,
+        SOME
+    }
+
     RetainedInput(InputLookups lookups, TopicPartition partition, long offset) {
         this.lookups = lookups;
         this.partition = partition;
@@ -110,14 +117,16 @@ public final class RetainedInput {
         Set<String> ofStreams = readers.storesOn(topic, InputUse.RECORDS, InputUse.UPDATES);
         List<InputLoss> losses = new ArrayList<>();
         try {
-            if (!ofTables.isEmpty() && mayLackTombstones(state)) {
+            MissingKeys missing =
+                    !ofTables.isEmpty() && mayLackTombstones(state) ? missingKeys(state, () -> this) : MissingKeys.NONE;
+            if (missing != MissingKeys.NONE) {
                 // Only a missing key is proof, and without the settings retention explains that as well.
                 losses.add(loss(
                         ofTables,
                         "may have lost the tombstones of saved rows to delete.retention.ms",
                         mayHaveExpiredTombstones(state)
                                 && (isCleanerKnown() || startOffset == 0)
-                                && !state.keys().apply(partition).isEmpty()));
+                                && missing == MissingKeys.SOME));
             }
             if (!ofStreams.isEmpty() && mayLackRecords(state)) {
                 losses.add(loss(ofStreams, LACKS_RECORDS, isCompactionLikelyToHarm(readers, state)));
@@ -133,12 +142,19 @@ public final class RetainedInput {
             return false;
         }
         long horizon = tombstoneHorizon().orElseGet(this::cleanOffset);
-        List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
-        return firstGap(offset, horizon) < horizon
-                && (tables.isEmpty() || tables.stream().anyMatch(keys -> !hasRecordsFor(keys.get())));
+        return firstGap(offset, horizon) < horizon;
     }
 
-    private boolean hasRecordsFor(KeyIndex keys) {
+    /** Compares each table's keys with the input, which it gets after them. */
+    private MissingKeys missingKeys(State state, Supplier<RetainedInput> input) {
+        return state.keys().apply(partition).stream()
+                .map(Supplier::get)
+                .map(keys -> input.get().missingAmong(keys))
+                .max(Comparator.naturalOrder())
+                .orElse(MissingKeys.UNKNOWN);
+    }
+
+    private MissingKeys missingAmong(KeyIndex keys) {
         var missing = new BitSet();
         missing.set(0, keys.size());
         scan(startOffset, endOffset, record -> {
@@ -148,7 +164,12 @@ public final class RetainedInput {
             }
             return !missing.isEmpty();
         });
-        return missing.isEmpty();
+        if (missing.isEmpty()) {
+            return MissingKeys.NONE;
+        }
+        // A store's serde may give the keys other bytes, such as another schema id.
+        boolean sharesNoKey = missing.cardinality() == keys.size() && hasRecordIn(startOffset, offset);
+        return sharesNoKey ? MissingKeys.UNKNOWN : MissingKeys.SOME;
     }
 
     private boolean mayLackRecords(State state) {
@@ -209,13 +230,9 @@ public final class RetainedInput {
         if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
             return false;
         }
-        List<Supplier<KeyIndex>> tables = state.keys().apply(partition);
         // The task runs on, so its keys may come from beyond the former end.
-        return tables.isEmpty()
-                ? isCleanerSuspected(gap)
-                : tables.stream()
-                        .map(Supplier::get)
-                        .anyMatch(keys -> !at(lookups.log(), partition, offset).hasRecordsFor(keys));
+        MissingKeys missing = missingKeys(state, () -> at(lookups.log(), partition, offset));
+        return missing == MissingKeys.UNKNOWN ? isCleanerSuspected(gap) : missing == MissingKeys.SOME;
     }
 
     /** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */

@@ -197,6 +197,7 @@ final class BatchOracleTest {
     @CsvSource({
         "an update is skipped before a suppression, 8300002",
         "a deployment adds a repartition topic after another has abandoned one, 8300004",
+        "the keys of a store have other schema ids than its input, 8300170",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
             String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
