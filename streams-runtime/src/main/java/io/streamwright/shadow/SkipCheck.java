@@ -108,8 +108,8 @@ final class SkipCheck {
         }
         if (own != 0) {
             ask(
-                    "the shadow has skipped records without a dead letter, and " + original.id()
-                            + " is not known to have skipped the same. See the logs of both, fix the cause, and reset the shadow or restore a new savepoint");
+                    "records were skipped without a dead letter, and the shadow and " + original.id()
+                            + " are not known to lack the same. See the logs of both, fix the cause, and reset the shadow or restore a new savepoint");
         } else if (!correctsAll) {
             ask(
                     "only " + original.id()
@@ -179,7 +179,7 @@ final class SkipCheck {
         Set<Bytes> keys =
                 keysOfResults(shadow, ownTopics, copy -> beginning.endOffsets().getOrDefault(copy, 0L));
         if (!keys.isEmpty()) {
-            keys.removeAll(keysOfResults(original, theirTopics, any -> 0));
+            keys.removeAll(keysOfResults(original, theirTopics, beginning::expectedFrom));
         }
         if (!keys.isEmpty()) {
             ask("only the shadow has skipped derived results of " + keys.size()
@@ -195,6 +195,7 @@ final class SkipCheck {
             var headers = new DeadLetterHeaders(record.headers());
             Predicate<String> has = name -> !headers.text(name).isEmpty();
             if (headers.text(DeadLetterHeaders.FAILED).equals("derived")
+                    && headers.text(DeadLetterHeaders.APPLICATION).equals(side.id())
                     && !has.test(DeadLetterHeaders.ATTEMPT)
                     && (has.test(DeadLetterHeaders.OUTDATED) || !has.test(DeadLetterHeaders.HELD))) {
                 keys.add(Bytes.wrap(Objects.requireNonNullElse(record.key(), Bytes.EMPTY)));

@@ -64,7 +64,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 check,
                 Sets.union(known, expiredInputs()),
                 "the shadow's state may lack records of ",
-                ": it began behind them without a savepoint of the original, or retention or compaction had removed them. Start it from a new savepoint");
+                ": it began behind them without a savepoint of the original, or retention or compaction had removed them. Restore a new savepoint with the shadow's settings");
     }
 
     private static void ask(Preflight check, Set<String> names, String before, String after) {

@@ -36,6 +36,7 @@ import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
+import io.streamwright.savepoint.Savepoints;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.Stores;
@@ -253,6 +254,32 @@ final class SwitchQuestionsTest {
     }
 
     @Test
+    void bothSkipARecordButOnlyTheShadowsStoreLacksIt_asks() {
+        hasDeadLetters = false;
+        startOriginal(
+                builder -> {
+                    KStream<String, Long> in = builder.stream("in");
+                    sumsOf(in).toStream().to("out");
+                    failing(in);
+                },
+                11,
+                BAD);
+        startShadow(sums(this::failing));
+
+        assertAsks("dead-letters", "without a dead letter");
+    }
+
+    @Test
+    void originalSkippedADerivedResultOfTheKeyBeforeTheSavepoint_asks() {
+        startOriginal(sums(in -> failing(sumsOf(in).toStream())), BAD);
+        restore(save());
+        startShadow(sums(in -> sumsOf(in).toStream().peek((key, sum) -> Preconditions.checkArgument(sum == 0))));
+        write(1);
+
+        assertAsks("dead-letters", "derived results of 1 keys");
+    }
+
+    @Test
     void skipInATopicThatTheCommandIsNotGiven_asks() {
         startOriginal(sums(in -> in), 11, BAD);
         startShadow(sums(this::failing));
@@ -318,6 +345,17 @@ final class SwitchQuestionsTest {
                 .restore(
                         shadow.savepoints().create(directory.resolve("own")),
                         RestoreOptions.defaults().overwriting());
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "may lack records of [in]");
+    }
+
+    @Test
+    void savepointIsRestoredWithoutTheShadowsSettings_asks() {
+        startOriginal(sums(in -> in), 100);
+        Map<String, Object> plain = original.settingsOfTools();
+        plain.put(StreamsConfig.APPLICATION_ID_CONFIG, shadow.id());
+        Savepoints.of(plain, shadow.logOfTools()).restore(save(), RestoreOptions.defaults());
         startShadow(sums(in -> in));
 
         assertAsks("partial-state", "may lack records of [in]");

@@ -1,5 +1,6 @@
 package io.streamwright.change.replay;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.hash.Hasher;
@@ -13,6 +14,7 @@ import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.SavedTimes;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,11 +78,18 @@ public final class SkipMarks implements OffsetKeeper {
                 .asLong();
     }
 
-    void skipped(FaultContext at, Set<String> deadLetterTopics) {
-        if (topic.filter(deadLetterTopics::contains).isEmpty()) {
+    /**
+     * Notes a skip. Caches give two applications other derived results, so those count only if a store lacks them.
+     *
+     * @param lacking the stores that may lack the record. The numbers in their names can differ between versions
+     */
+    void skipped(FaultContext at, Set<String> deadLetterTopics, List<String> lacking) {
+        if (topic.filter(deadLetterTopics::contains).isEmpty() && !(at.isDerived() && lacking.isEmpty())) {
             Hasher hash = Hashing.murmur3_128().newHasher();
             FieldBytes.hash(hash, at.sourceRawKey());
             FieldBytes.hash(hash, at.sourceRawValue());
+            lacking.forEach(store ->
+                    hash.putUnencodedChars(CharMatcher.inRange('0', '9').removeFrom(store)));
             checksum += hash.hash().asLong();
         }
     }

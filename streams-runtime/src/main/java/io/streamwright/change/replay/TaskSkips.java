@@ -116,7 +116,13 @@ final class TaskSkips implements SkipImpact {
 
     @Override
     public void skipped(FaultContext at, DeadLetterFacts facts, Set<String> deadLetterTopics) {
-        marks.skipped(at, deadLetterTopics);
+        Optional<String> stoppedAt = at.isDerived()
+                ? Optional.of(stoppedAt(at, facts.emission()))
+                : facts.hasEffects() ? Optional.of(at.processorNodeId()) : sourceOf(at);
+        marks.skipped(
+                at,
+                deadLetterTopics,
+                stoppedAt.map(feed.updates()::storesBehind).orElse(List.of()));
         Lack lack = lackAfter(at, facts);
         reportOutdated(lack.outdated);
         if (facts.emission()
@@ -128,7 +134,6 @@ final class TaskSkips implements SkipImpact {
             reportAwaiting(lack.awaiting);
         } else {
             reportOutdated(lack.awaiting);
-            Optional<String> stoppedAt = facts.hasEffects() ? Optional.of(at.processorNodeId()) : sourceOf(at);
             stoppedAt
                     .filter(any -> !at.isDerived())
                     .ifPresent(node -> reportOutdated(storesOf(feed.updates().derivedFrom(node))));

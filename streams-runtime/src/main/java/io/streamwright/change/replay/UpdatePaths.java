@@ -3,9 +3,11 @@ package io.streamwright.change.replay;
 import com.google.common.collect.Sets;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
+import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.Tables;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +22,7 @@ final class UpdatePaths {
     private final Blueprint topology;
     private final Flow flow;
     private final Map<String, List<String>> outputs = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> stores = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> reached = new ConcurrentHashMap<>();
 
     UpdatePaths(Blueprint topology) {
@@ -60,6 +63,18 @@ final class UpdatePaths {
                         node,
                         next -> !(storesDerivedRows(tables.ofNode(next))
                                 && reachedFrom(node).contains(next)))));
+    }
+
+    /** Returns the stores of all kinds that a node and those behind it use, in the order of their names. */
+    List<String> storesBehind(String node) {
+        return stores.computeIfAbsent(node, any -> {
+            Set<String> behind = flow.from(node);
+            return topology.stores().values().stream()
+                    .filter(store -> !Collections.disjoint(behind, store.processors()))
+                    .map(StoreNode::name)
+                    .sorted()
+                    .toList();
+        });
     }
 
     private Set<String> reachedFrom(String node) {

@@ -269,10 +269,8 @@ public final class ShadowStart {
                         left -> !left.hasStarted() && left.original().equals(original))
                 .map(ShadowRecord::beginning);
         restored.ifPresent(saved -> ends.putAll(saved.endOffsets()));
-        // Nothing tells what the state of another application lacks, or that of an earlier run of this shadow.
-        boolean hasOtherState = restored.isEmpty()
-                && areOfTasks(offsets)
-                && before.filter(left -> !left.hasStarted()).isPresent();
+        // Only a restore with the shadow's settings records that the state is the original's.
+        boolean hasOtherState = restored.isEmpty() && areOfTasks(offsets);
         Set<String> unknown = hasOtherState
                 ? InputReaders.of(topology, layout, names.id()).uses().rowKeySet()
                 : Set.of();

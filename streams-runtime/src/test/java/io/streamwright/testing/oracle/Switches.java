@@ -290,7 +290,8 @@ final class Switches implements AutoCloseable {
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)
-                        || (hasTaken(Action.MOVE, Action.SWITCH) && finding.contains("under the ids"))
+                        || (hasTaken(Action.MOVE, Action.SWITCH)
+                                && finding.matches(".*(under the ids|derived results).*"))
                         || (shadow.explains("wall-clock") && finding.contains("derived results"));
             case "uncorrected", "partial-correction" -> !isUnchanged();
             default -> false;
