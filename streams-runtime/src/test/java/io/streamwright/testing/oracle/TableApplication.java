@@ -260,6 +260,8 @@ final class TableApplication implements Application {
                 .toList();
         lookups.ask(asked, bases.timeMs() - choices.dice("lookups").pick(List.of(0, 3, 30)));
         settle();
+        // Each instance notices the end of a fill by itself.
+        app.runUntil("all lookups have a result", () -> asked.stream().allMatch(lookups::hasAnswered));
         if (!bugs.needReplay()) {
             asked.forEach(view -> judge.compareLookups(lookups, view));
         }
@@ -378,7 +380,7 @@ final class TableApplication implements Application {
     public boolean replay(BooleanSupplier command) {
         bugs.fix();
         int deadLetters = app.committedRecords(FailingRecords.TOPIC).size();
-boolean isDone = command.getAsBoolean();
+        boolean isDone = command.getAsBoolean();
         if (isDone) {
             bugs.replayed(() -> app.committedRecords(FailingRecords.TOPIC).size() > deadLetters);
         }
