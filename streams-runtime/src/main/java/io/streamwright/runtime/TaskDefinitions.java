@@ -24,8 +24,7 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
-import io.streamwright.task.input.GapFinder;
-import io.streamwright.task.input.OffsetGap;
+import io.streamwright.task.input.GapChecks;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
@@ -54,7 +53,7 @@ final class TaskDefinitions {
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
     private final Set<String> editedStores;
-    private final Consumer<OffsetGap> gaps;
+    private final GapChecks gaps;
 
     TaskDefinitions(AppServices services, LogClient log) {
         this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), gap -> {});
@@ -67,7 +66,7 @@ final class TaskDefinitions {
             Fills fills,
             Consumer<TaskAccess> corrections,
             Set<String> editedStores,
-            Consumer<OffsetGap> gaps) {
+            GapChecks gaps) {
         this.gaps = gaps;
         this.editedStores = editedStores;
         this.fills = fills;
@@ -110,7 +109,7 @@ final class TaskDefinitions {
                 offsetResets(spec),
                 offsetHistory::checkUncommittedInput,
                 new TopicSamples(log, ReaderOptions.Purpose.RESTORE),
-                () -> new GapFinder(gaps, services.clock()));
+                gaps);
     }
 
     TaskEnvironment environment(TaskId id) {

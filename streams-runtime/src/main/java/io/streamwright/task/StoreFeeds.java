@@ -30,7 +30,7 @@ final class StoreFeeds {
                     settings.defaultExtractor(),
                     definition.samples());
             feeds.add(feed);
-            GapFinder gaps = definition.gapFinders().get();
+            var gaps = new GapFinder(definition.gaps(), context.clock());
             context.stores()
                     .restoreThrough(
                             store,

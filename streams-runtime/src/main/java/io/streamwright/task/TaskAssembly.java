@@ -8,6 +8,7 @@ import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskTrace;
+import io.streamwright.task.input.GapFinder;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.StartOffsets;
@@ -127,7 +128,7 @@ public record TaskAssembly(
         return new TaskInputs(
                 environment.taskId(),
                 new InputQueues(queues, settings.maxIdleMs()),
-                definition.gapFinders(),
+                () -> new GapFinder(definition.gaps(), environment.clock()),
                 new StartOffsets(
                         input.lookups(),
                         definition.offsetResets(),

@@ -5,7 +5,7 @@ import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.store.TaskStore;
-import io.streamwright.task.input.GapFinder;
+import io.streamwright.task.input.GapChecks;
 import io.streamwright.topology.SubTopology;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -25,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
  * @param offsetResets the reset policy for partitions without a committed offset; earliest if absent
  * @param requireNeverCommitted throws for a partition whose committed offset has expired
  * @param samples reads records with which a restore can tell a bad record from an outage
- * @param gapFinders creates a finder for each reader of an input
  */
 public record TaskDefinition(
         SubTopology subTopology,
@@ -36,7 +34,7 @@ public record TaskDefinition(
         Map<TopicPartition, AutoOffsetReset> offsetResets,
         Consumer<TopicPartition> requireNeverCommitted,
         TopicSamples samples,
-        Supplier<GapFinder> gapFinders) {
+        GapChecks gaps) {
     public TaskDefinition {
         inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
         stores = List.copyOf(stores);

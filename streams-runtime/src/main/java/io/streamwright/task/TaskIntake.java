@@ -3,6 +3,7 @@ package io.streamwright.task;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.LossMark;
+import io.streamwright.task.input.PendingGaps;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.EventTime;
@@ -36,6 +37,8 @@ record TaskIntake(
         if (instance.orders().latest().writesCopies()) {
             offsets.add(new LossMark(inputs, instance.orders()));
         }
+        offsets.add(new PendingGaps(
+                definition.gaps(), queues, definition.restoredThrough().keySet()));
         context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
         return new TaskIntake(inputs, time, offsets, tables, orders);
     }

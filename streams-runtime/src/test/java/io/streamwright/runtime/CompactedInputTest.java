@@ -92,6 +92,7 @@ final class CompactedInputTest {
     private LogProvider ofCommands = likeKafka;
     private Topology topology;
     private int savepoints;
+    private volatile boolean failsChecks;
 
     @BeforeEach
     void writeInput() {
@@ -322,8 +323,9 @@ final class CompactedInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"none", "all", "stream"})
-    void inputIsCompactedWhileStopped_instanceWarns(String reader) throws InterruptedException {
+    @CsvSource({"none,false", "all,false", "stream,false", "none,true", "all,true", "stream,true"})
+    void inputIsCompactedWhileStopped_instanceWarns(String reader, boolean firstEndsBeforeItsCheck)
+            throws InterruptedException {
         topology = reader.equals("stream") ? sumOfStream() : sumOfTable(reader);
         run();
         harness.write("in", "bob", reader.equals("all") ? "21" : null);
@@ -331,6 +333,11 @@ final class CompactedInputTest {
         String cause = Map.of(
                         "none", "unread tombstones", "all", "a store is loaded from", "stream", "without a record")
                 .get(reader);
+        if (firstEndsBeforeItsCheck) {
+            failsChecks = true;
+            run();
+            failsChecks = false;
+        }
 
         Warnings.infoOf(InputWatch.class, logged -> {
             try (StreamsApp app = harness.app(topology, harness.settings())) {
@@ -568,7 +575,7 @@ final class CompactedInputTest {
     private LogClient cleaned(LogClient log) {
         return Proxies.around(
                 LogClient.class,
-                withEmpty(log, "tombstoneHorizons", "compactedOffsets"),
+                withFailingChecks(withEmpty(log, "tombstoneHorizons", "compactedOffsets")),
                 (method, arguments, call) -> switch (method) {
                     case "forBookkeeping" -> cleaned((LogClient) call.get());
                     case "openReader" ->
@@ -581,6 +588,19 @@ final class CompactedInputTest {
                                         .toList());
                     default -> call.get();
                 });
+    }
+
+    private LogClient withFailingChecks(LogClient log) {
+        return Proxies.<LogClient, LogTopics>mapping(
+                LogClient.class,
+                log,
+                "topics",
+                topics -> Proxies.mapping(LogTopics.class, topics, "compactedOffsets", offsets -> {
+                    if (failsChecks) {
+                        throw new KafkaException("unreachable");
+                    }
+                    return offsets;
+                }));
     }
 
     private FetchedRecords withoutRemoved(FetchedRecords batch) {

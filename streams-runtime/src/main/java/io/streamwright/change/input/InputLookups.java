@@ -73,6 +73,13 @@ final class InputLookups {
         return settings.computeIfAbsent(topic, log.topics()::effectiveConfig);
     }
 
+    boolean mayBeCompacted(String topic) {
+        return settings(topic)
+                .map(known -> known.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
+                .orElse(true);
+    }
+
     Optional<Long> setting(String topic, String name) {
         return settings(topic).map(known -> known.get(name)).map(Longs::tryParse);
     }

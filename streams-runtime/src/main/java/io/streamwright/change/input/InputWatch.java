@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
+import io.streamwright.task.input.GapChecks;
 import io.streamwright.task.input.OffsetGap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,9 +24,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe: one check runs at a time, under a lock that only background threads take.
  */
-public final class InputWatch {
+public final class InputWatch implements GapChecks {
     private static final Logger LOG = LoggerFactory.getLogger(InputWatch.class);
     private static final long MIN_PAUSE_MS = 10_000;
     private static final long CLOSE_WAIT_MS = 5_000;
@@ -50,6 +53,10 @@ public final class InputWatch {
     /** A check can read a whole partition, so the next one for the same reader waits this many times as long. */
     private static final int PAUSE_FACTOR = 20;
 
+    /** A task can get an earlier gap from its last owner, after it has loaded its stores. */
+    private static final BinaryOperator<OffsetGap> EARLIER = BinaryOperator.minBy(Comparator.comparingLong(
+            gap -> gap.load().map(OffsetGap.Load::endOffset).orElse(gap.offset())));
+
     private final Supplier<LiveReaders> readers;
     private final LogClient log;
     private final Clock clock;
@@ -58,8 +65,12 @@ public final class InputWatch {
     private final Set<String> ignoredTopics;
     private final Map<Reader, OffsetGap> waiting = new ConcurrentSkipListMap<>(Reader.ORDER);
     private final Map<Reader, Long> notBeforeMs = new ConcurrentHashMap<>();
-    private final Map<Reader, OffsetGap> inCheck = new ConcurrentSkipListMap<>(Reader.ORDER);
+
+    /** The first gap of each reader that waits or is being checked. */
+    private final Map<Reader, OffsetGap> pending = new ConcurrentHashMap<>();
+
     private final Map<String, Long> liveMsByTopic = new ConcurrentHashMap<>();
+    private final Set<String> uncompactedTopics = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
     // Guarded by this.
@@ -84,15 +95,28 @@ public final class InputWatch {
         this.ignoredTopics = readers.get().inputsWithoutState();
     }
 
-    /** Takes a gap from a task, without blocking. */
+    @Override
     public void found(OffsetGap gap) {
         String topic = gap.partition().topic();
         boolean isMarker = gap.hasMarkers() && gap.ageMs() < liveMsByTopic.getOrDefault(topic, 0L);
+        var reader = new Reader(gap.partition(), gap.load().isPresent());
         if (!isMarker
                 && !ignoredTopics.contains(topic)
-                && waiting.putIfAbsent(new Reader(gap.partition(), gap.load().isPresent()), gap) == null) {
+                && waiting.merge(reader, gap, EARLIER).equals(gap)) {
+            pending.compute(reader, (any, first) -> first == null ? waiting.get(reader) : EARLIER.apply(first, gap));
             poll();
         }
+    }
+
+    /** Keeps the metadata of ordinary inputs small: for a topic that is not compacted, the first check is enough. */
+    @Override
+    public List<OffsetGap> pendingIn(TopicPartition partition) {
+        if (pending.isEmpty() || uncompactedTopics.contains(partition.topic())) {
+            return List.of();
+        }
+        return Stream.of(false, true)
+                .flatMap(isLoading -> Stream.ofNullable(pending.get(new Reader(partition, isLoading))))
+                .toList();
     }
 
     /** Starts to check the gaps that are due, if there are any. Call it periodically. */
@@ -119,7 +143,7 @@ public final class InputWatch {
         poll();
     }
 
-    /** Waits a short time for the last checks, and names the gaps that stay unchecked. No later task meets them again. */
+    /** Waits a short time for the last checks, and names the gaps that stay unchecked. The application may never run again. */
     public void close() {
         if (unchecked().isEmpty()) {
             return;
@@ -143,8 +167,7 @@ public final class InputWatch {
 
     private Map<TopicPartition, Long> unchecked() {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-        Iterables.concat(waiting.values(), inCheck.values())
-                .forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
+        pending.values().forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
         return offsets;
     }
 
@@ -166,7 +189,9 @@ public final class InputWatch {
     }
 
     private void check(String topic, Collection<Reader> due, LiveReaders present) {
+        Map<Reader, OffsetGap> inCheck = new ConcurrentSkipListMap<>(Reader.ORDER);
         inCheck.putAll(Maps.toMap(due, reader -> Objects.requireNonNull(waiting.get(reader))));
+        pending.putAll(inCheck);
         due.forEach(waiting::remove);
         try {
             var lookups =
@@ -179,12 +204,18 @@ public final class InputWatch {
                     losses.forEach(onMissed);
                 }
                 inCheck.remove(reader);
+                pending.compute(reader, (any, checked) -> waiting.get(reader));
             });
+            if (lookups.mayBeCompacted(topic)) {
+                uncompactedTopics.remove(topic);
+            } else {
+                uncompactedTopics.add(topic);
+            }
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.debug("topic {} is checked for lost records later", topic, failure);
         } finally {
-            waiting.putAll(inCheck);
-            inCheck.clear();
+            inCheck.forEach(
+                    (reader, gap) -> waiting.merge(reader, gap, (later, failed) -> EARLIER.apply(failed, later)));
         }
     }
 

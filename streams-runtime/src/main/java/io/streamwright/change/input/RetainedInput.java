@@ -327,10 +327,7 @@ public final class RetainedInput {
 
     /** Returns false if the topic's settings rule compaction out. */
     public boolean mayBeCompacted() {
-        return settings()
-                .map(known -> known.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
-                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
-                .orElse(true);
+        return lookups.mayBeCompacted(partition.topic());
     }
 
     /** Returns whether the topic is known to be compacted, or the log tells how far. */

@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.Clock;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
@@ -13,7 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
  * <p>Confined to the task's thread.
  */
 public final class GapFinder {
-    private final Consumer<OffsetGap> listener;
+    private final GapChecks checks;
     private final Clock clock;
 
     /** When the reader last lacked nothing, because it was at the end or had no rows yet. */
@@ -24,8 +23,8 @@ public final class GapFinder {
     /** Whether the partition has ended with a gap. The cleaner spares the newest segment, so that was a marker. */
     private boolean hasMarkers;
 
-    public GapFinder(Consumer<OffsetGap> listener, Clock clock) {
-        this.listener = listener;
+    public GapFinder(GapChecks checks, Clock clock) {
+        this.checks = checks;
         this.clock = clock;
     }
 
@@ -40,7 +39,7 @@ public final class GapFinder {
             long previousMs = before == 0
                     ? partitionTime
                     : batch.records().get(before - 1).timestamp();
-            listener.accept(new OffsetGap(
+            checks.found(new OffsetGap(
                     batch.partition(), fromOffset + before, ageAfter(previousMs), hasMarkers, Optional.empty()));
         }
         noteEnd(isLast);
@@ -50,7 +49,7 @@ public final class GapFinder {
     public void loaded(FetchedRecords batch, long fromOffset, String store, OffsetAndMetadata committed) {
         if (hasGap(batch, fromOffset)) {
             hasMarkers |= hasCaughtUp && endsWithGap(batch); // a standby follows its task at the end
-            listener.accept(new OffsetGap(
+            checks.found(new OffsetGap(
                     batch.partition(),
                     fromOffset + countBeforeGap(batch, fromOffset),
                     ageAfter(CommittedTime.decode(committed.metadata()).partitionTime()),
