@@ -1,8 +1,8 @@
 package io.streamwright.testing.oracle;
 
-import java.util.function.BooleanSupplier;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -17,7 +17,7 @@ final class Bugs {
 
     private Predicate<String> isBroken = any -> false;
     private boolean needsReplay;
-private BooleanSupplier hasLaterDeadLetters = () -> false;
+    private BooleanSupplier hasLaterDeadLetters = () -> false;
 
     Bugs(Choices choices, Consumer<String> events) {
         this.choices = choices;
@@ -67,8 +67,8 @@ private BooleanSupplier hasLaterDeadLetters = () -> false;
     }
 
     /** The dead letter of a record that failed before the fix can commit after the replay has begun. */
-void replayed(BooleanSupplier hasMissedSome) {
-hasLaterDeadLetters = hasMissedSome;
+    void replayed(BooleanSupplier hasMissedSome) {
+        hasLaterDeadLetters = hasMissedSome;
         needsReplay = false;
     }
 
