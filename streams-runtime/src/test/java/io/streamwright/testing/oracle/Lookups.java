@@ -76,12 +76,6 @@ final class Lookups {
         }
     }
 
-    boolean hasAnswered(View view) {
-        return RandomTopology.eventsOf(String.valueOf(round), app.read(outputOf(view)))
-                        .size()
-                >= bases.keys().size();
-    }
-
     /** Compares the results of those records with a table's rows. */
     Optional<String> difference(View view, Map<RowKey, Long> rows) {
         return RandomTopology.difference(

@@ -29,6 +29,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** An application of tables, which runs one {@link Version} after another over the old disks. */
 final class TableApplication implements Application {
@@ -260,8 +262,6 @@ final class TableApplication implements Application {
                 .toList();
         lookups.ask(asked, bases.timeMs() - choices.dice("lookups").pick(List.of(0, 3, 30)));
         settle();
-        // Each instance notices the end of a fill by itself.
-        app.runUntil("all lookups have a result", () -> asked.stream().allMatch(lookups::hasAnswered));
         if (!bugs.needReplay()) {
             asked.forEach(view -> judge.compareLookups(lookups, view));
         }
@@ -435,10 +435,10 @@ final class TableApplication implements Application {
     void settle() {
         startIfStopped();
         app.runUntilQuiet(choices.has(Feature.LOST_INPUT) && !bases.isWhole() ? INPUT_CHECK_MS : QUIET_MS);
-        if (hasPendingWork()) {
+        if (hasPendingWork() || hasLag()) {
             app.awaitReplays();
             long endMs = app.elapsedMs() + MAX_PENDING_MS;
-            app.interruptWhen(() -> !hasPendingWork() || app.elapsedMs() > endMs);
+            app.interruptWhen(() -> !(hasPendingWork() || hasLag()) || app.elapsedMs() > endMs);
             app.runUntilQuiet(QUIET_MS);
         }
         note("settled");
@@ -448,6 +448,22 @@ final class TableApplication implements Application {
         if (hasPendingWork()) {
             throw new Violation(WORK_ENDS, "the settled application still has a fill or a correction");
         }
+    }
+
+    /** Each instance notices the end of a fill by itself, and may hold its input until then. */
+    private boolean hasLag() {
+        Map<TopicPartition, OffsetAndMetadata> committed = app.committedOffsets();
+        return app.tasks().stream()
+                .flatMap(task -> task.inputs().keySet().stream())
+                .map(app.cluster()::partition)
+                .anyMatch(input -> !input.committed(
+                                Math.max(
+                                        input.startOffset(),
+                                        committed
+                                                .getOrDefault(input.name(), new OffsetAndMetadata(0))
+                                                .offset()),
+                                input.endOffset())
+                        .isEmpty());
     }
 
     /** Such work can wait for a periodic check, with no commit meanwhile. */
@@ -592,11 +608,20 @@ final class TableApplication implements Application {
         private static boolean keepsState(Version before, Version after) {
             return before.equals(after)
                     || (after.views().containsAll(before.views())
+                            && (unnamedAggregations(before) == 0
+                                    || unnamedAggregations(before) == unnamedAggregations(after))
                             && after.views().stream()
                                     .filter(view -> view.inputs().isEmpty())
                                     .allMatch(base -> base.isStored()
                                             && !after.isWindowed(base)
                                             && before.views().contains(base)));
+        }
+
+        /** Nothing tells whether a further one comes before or behind another. */
+        private static long unnamedAggregations(Version version) {
+            return version.views().stream()
+                    .filter(view -> view.operator().regroups() && view.hasGeneratedStore())
+                    .count();
         }
 
         @Override
