@@ -109,8 +109,10 @@ final class Repairs {
             application.edit(step, saved.savepoint, edit);
             savepoints.add(new Saved(step + "-edited", edit.commit(), application.backUp(), saved.isWhole));
         } catch (SavepointException refusal) {
-            if (!refusal.getMessage().contains("is not partitioned by the hash")
-                    || !operators.haveAccepted(Question.MISPLACED)) {
+            boolean isHidden = !saved.isWhole && refusal.getMessage().contains("the savepoint has no store");
+            boolean isMisplaced = refusal.getMessage().contains("is not partitioned by the hash")
+                    && operators.haveAccepted(Question.MISPLACED);
+            if (!isHidden && !isMisplaced) {
                 throw refusal;
             }
             application.note(refusal);
