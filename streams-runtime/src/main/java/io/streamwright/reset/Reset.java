@@ -119,7 +119,7 @@ final class Reset {
             check.conclude();
         }
         check.warnings().forEach(warning -> notes.add("WARNING: " + warning));
-        notes.addAll(repair.warningsOfLocalStores());
+        notes.addAll(repair.warnings());
         this.plan = new ResetPlan(
                 application.id(),
                 offsets,

@@ -115,7 +115,7 @@ final class RestorePlan {
         check.conclude();
         check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
-        lines.addAll(repair.warningsOfLocalStores());
+        lines.addAll(repair.warnings());
         warnOfIdempotencyKeys();
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {

@@ -10,6 +10,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Delayed;
@@ -120,6 +121,24 @@ final class SavepointTest {
 
         assertThat(Savepoints.of(harness.settings())
                         .restore(save("saved"), RestoreOptions.defaults().overwriting()))
+                .anyMatch(line -> line.startsWith(warning));
+        assertThat(ApplicationReset.of(harness.settings()).plan().keptLines())
+                .anyMatch(line -> line.startsWith(warning));
+    }
+
+    @Test
+    void applicationHasNoDeploymentRecord_restoreAndResetWarnOfItsOutputs() throws InterruptedException {
+        harness.runToEnd(topology(input -> input.groupByKey()
+                .reduce(String::concat, Materialized.as("texts"))
+                .toStream()
+                .to("out")));
+        harness.log().topics().delete(DeploymentTopic.nameFor("app"));
+        String warning = "WARNING: no output is corrected";
+
+        assertThat(Savepoints.of(harness.settings())
+                        .restore(
+                                save("saved"),
+                                RestoreOptions.defaults().overwriting().dryRun()))
                 .anyMatch(line -> line.startsWith(warning));
         assertThat(ApplicationReset.of(harness.settings()).plan().keptLines())
                 .anyMatch(line -> line.startsWith(warning));

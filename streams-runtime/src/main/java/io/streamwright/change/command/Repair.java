@@ -164,8 +164,23 @@ public final class Repair {
         }
     }
 
+    /** Returns the warnings about what keeps its present rows when the state is replaced. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>(warningsOfLocalStores());
+        boolean mayHaveHadTables = before.mark().isPresent()
+                || before.stateTopics().stream().anyMatch(topic -> topic.endsWith("-changelog"));
+        if (mayHaveHadTables
+                && before.deployment().stores().isEmpty()
+                && before.deployment().outputs().isEmpty()) {
+            warnings.add("WARNING: no output is corrected, since application " + application.id()
+                    + " has not recorded its tables."
+                    + " If it writes a table to a topic, that topic may keep outdated rows. Compare it with the table");
+        }
+        return warnings;
+    }
+
     /** Returns a warning for each persistent store without a changelog. Only its instances' disks have its rows. */
-    public List<String> warningsOfLocalStores() {
+    private List<String> warningsOfLocalStores() {
         return Maps.filterValues(
                         before.deployment().stores(),
                         store -> store.isStore()

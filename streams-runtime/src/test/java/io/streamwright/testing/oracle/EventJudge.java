@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -55,7 +56,11 @@ final class EventJudge {
     }
 
     void hear(String message) {
-        notices.hear(Excuse.OUTPUT_NOT_CORRECTED, Excuse.OUTPUT_NOT_CORRECTED.subjectsOf(message));
+        notices.hear(
+                Excuse.OUTPUT_NOT_CORRECTED,
+                message.contains("no output is corrected")
+                        ? Set.of(Draft.OUTPUT)
+                        : Excuse.OUTPUT_NOT_CORRECTED.subjectsOf(message));
     }
 
     /** Fixes the bug of the {@link FailingRecords}, runs a replay, and returns whether it was done. */
