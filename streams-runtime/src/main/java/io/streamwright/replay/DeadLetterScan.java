@@ -213,7 +213,8 @@ final class DeadLetterScan {
     /** Finds the rows that their tasks would leave out. Those check again, against the input that has arrived by then. */
     private void decideRows(Map<Replay, List<Identity>> rows) {
         try {
-            Map<HashCode, ReplayState> objections = LaterRecords.objectionsTo(rows.keySet(), application.log());
+            Map<HashCode, ReplayState> objections =
+                    LaterRecords.objectionsTo(rows.keySet(), application.log(), application.id());
             rows.forEach((replay, identities) ->
                     Optional.ofNullable(objections.get(replay.id())).ifPresent(state -> decide(identities, state)));
         } catch (TopicAuthorizationException denied) {

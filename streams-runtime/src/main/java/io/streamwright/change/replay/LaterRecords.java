@@ -2,11 +2,17 @@ package io.streamwright.change.replay;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.hash.HashCode;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.Origin;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.topology.SinkTopic;
 import java.util.Arrays;
@@ -16,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -30,13 +38,21 @@ public final class LaterRecords {
     private final LogClient log;
     private final Map<HashCode, ReplayState> objections = new HashMap<>();
 
-    private LaterRecords(LogClient log) {
+    /** Read only if a key has moved. */
+    private final Supplier<List<GrownInput>> rescales;
+
+    private LaterRecords(LogClient log, String applicationId) {
         this.log = log;
+        this.rescales = Suppliers.memoize(() -> new DeploymentTopic(log, applicationId)
+                .readIfAllowed().events().grownInputs().stream()
+                        .filter(grown -> isOfPresentTopic(grown, log.topics()))
+                        .toList());
     }
 
     /** Returns the ids of the records that must not become rows, each with the reason. */
-    public static Map<HashCode, ReplayState> objectionsTo(Collection<Replay> replays, LogClient log) {
-        var search = new LaterRecords(log);
+    public static Map<HashCode, ReplayState> objectionsTo(
+            Collection<Replay> replays, LogClient log, String applicationId) {
+        var search = new LaterRecords(log, applicationId);
         replays.stream()
                 .filter(replay -> replay.record().key() != null)
                 .collect(Collectors.groupingBy(replay -> replay.source().topic()))
@@ -128,12 +144,32 @@ public final class LaterRecords {
         return replay.source().equals(partition) ? replay.record().offset() : 0;
     }
 
-    private static boolean isLater(LogRecord record, TopicPartition partition, Replay replay) {
+    private boolean isLater(LogRecord record, TopicPartition partition, Replay replay) {
         if (replay.source().equals(partition)) {
             return replay.record().offset() >= 0
                     && record.offset() > replay.record().offset();
         }
+        // A key can return to a partition that has its older records.
+        long laterRescales = rescalesBefore(partition, record.offset())
+                - rescalesBefore(replay.source(), replay.record().offset());
+        if (laterRescales != 0 && replay.record().offset() >= 0) {
+            return laterRescales > 0;
+        }
         return replay.input().equals(partition)
                 || record.timestamp() >= replay.record().timestamp();
+    }
+
+    private static boolean isOfPresentTopic(GrownInput grown, LogTopics topics) {
+        return topics.names().contains(grown.topic())
+                && grown.topicId()
+                        .equals(Origin.textOf(
+                                topics.topicIds(Set.of(grown.topic())).getOrDefault(grown.topic(), Uuid.ZERO_UUID)));
+    }
+
+    private long rescalesBefore(TopicPartition partition, long offset) {
+        return rescales.get().stream()
+                .filter(grown -> grown.topic().equals(partition.topic())
+                        && Iterables.get(grown.endOffsets(), partition.partition(), 0L) <= offset)
+                .count();
     }
 }

@@ -186,7 +186,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         rows.forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
         objections = rows.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
-                : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log));
+                : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log, feed.topic.applicationId()));
     }
 
     private boolean isRow(Replay replay) {
