@@ -164,6 +164,7 @@ final class Engine {
     }
 
     private void connectSources(TaskAccess task) {
+        TaskEdits.connectFormerRows(task);
         definitions.fills().connect(task);
         definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);

@@ -97,7 +97,7 @@ final class FormerRows implements WorkSource.Exclusive, TransactionalState {
         return !batch.isEmpty();
     }
 
-    /** An edit counts as passed: {@link ForwardedEdits} applies those first. */
+    /** An edit counts as passed: {@link ForwardedEdits} applies it before any entry is removed. */
     private static long untilOffsetOf(KeyValue<Bytes, byte[]> entry) {
         return RowEdits.formerUntil(entry.value).orElse(-1);
     }

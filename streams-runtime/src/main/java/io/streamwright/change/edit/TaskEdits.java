@@ -14,25 +14,34 @@ import java.util.stream.Collectors;
 public final class TaskEdits {
     private TaskEdits() {}
 
-    public static void connect(TaskAccess task) {
-        TaskDefinition definition = task.definition();
-        TaskContext context = task.context();
-        Set<String> edited = definition.stores().stream()
+    private static Set<String> editedStores(TaskDefinition definition) {
+        return definition.stores().stream()
                 .map(TaskStore::name)
                 .filter(name -> !definition.subTopology().stores().contains(name))
                 .flatMap(name -> RowEdits.editedBy(name).stream())
                 .collect(Collectors.toSet());
+    }
+
+    public static void connect(TaskAccess task) {
+        Set<String> edited = editedStores(task.definition());
         if (!edited.isEmpty()) {
-            task.addSource(context.rollback().register(new ForwardedEdits(edited, task)));
+            task.addSource(task.context().rollback().register(new ForwardedEdits(edited, task)));
         }
-        Maps.filterKeys(definition.restoredThrough(), edited::contains).forEach((store, keeper) -> {
-            for (InputQueue queue : task.queues()) {
-                if (context.stores().isRestoredFrom(store, queue.partition())) {
-                    FormerRows rows = context.rollback().register(new FormerRows(store, keeper, queue, task));
-                    task.addSource(rows);
-                    task.addSource(rows.removal());
-                }
-            }
-        });
+    }
+
+    /** Call it before any other source is added. Those run in that order, and a fill or an edit must find whole tables. */
+    public static void connectFormerRows(TaskAccess task) {
+        TaskDefinition definition = task.definition();
+        TaskContext context = task.context();
+        Maps.filterKeys(definition.restoredThrough(), editedStores(definition)::contains)
+                .forEach((store, keeper) -> {
+                    for (InputQueue queue : task.queues()) {
+                        if (context.stores().isRestoredFrom(store, queue.partition())) {
+                            FormerRows rows = context.rollback().register(new FormerRows(store, keeper, queue, task));
+                            task.addSource(rows);
+                            task.addSource(rows.removal());
+                        }
+                    }
+                });
     }
 }

@@ -118,6 +118,7 @@ final class KeyScan {
             for (var key = peek(); alike < passed && key != null && startAlike(start, key.position()); key = peek()) {
                 next();
             }
+            batch.clear(); // the store may yet get the former rows of a restore
         }
         taken = saved.get(TAKEN);
     }

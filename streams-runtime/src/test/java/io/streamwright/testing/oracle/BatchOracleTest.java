@@ -198,6 +198,8 @@ final class BatchOracleTest {
         "an update is skipped before a suppression, 8300002",
         "a deployment adds a repartition topic after another has abandoned one, 8300004",
         "the keys of a store have other schema ids than its input, 8300170",
+        "a fill follows the restore of a table whose input was compacted, 8700704",
+        "rescales bring a skipped key back to a former partition, 8700766",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
             String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
