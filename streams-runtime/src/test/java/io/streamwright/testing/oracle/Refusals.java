@@ -27,10 +27,20 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
         if (finding.startsWith("  topic ")) { // its unread records may be needed by a table that is not rebuilt
             return next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
-        return hasOtherSerde(finding, running, next)
+        return followsRenumberedStore(finding)
+                || hasOtherSerde(finding, running, next)
                 || hasOtherSerde(finding, next, running)
                 || running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
                 || next.views().stream().anyMatch(view -> names(finding, view) && wouldLackRows(view, running));
+    }
+
+    /** The unnamed aggregation of a stream starts empty under another number, so the tables behind it cannot be rebuilt. */
+    private boolean followsRenumberedStore(String finding) {
+        return finding.contains("a renamed store before it")
+                && next.views().stream()
+                        .anyMatch(view -> names(finding, view)
+                                && next.dependsOn(
+                                        view, base -> base.operator().readsStream() && base.hasGeneratedStore()));
     }
 
     /** A generated name can pass between a count and a sum, whose serdes differ. A rebuild has to read the rows that it clears. */
