@@ -5,6 +5,7 @@ import static com.google.common.base.Verify.verify;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
@@ -71,6 +72,12 @@ final class StreamApplication implements Application {
                 .accounts()
                 .map(accounts ->
                         new Shop(choices, app, accounts, generated.workload().partitions()));
+        if (choices.has(Feature.ACLS)
+                && shop.isEmpty()) { // a sink must know its topic by the same id as the commands do
+            var user = new RestrictedLog();
+            user.hasTopicIds = Users.onCluster(choices, new RestrictedLog()).hasTopicIds;
+            app.runAs(user);
+        }
     }
 
     /** Leaves out the features that exclude each other. Most seeds save time by having either few operators or few faults. */
