@@ -280,6 +280,17 @@ final class SwitchQuestionsTest {
     }
 
     @Test
+    void onlyTheOriginalSkipsAResultBeforeItsOutput_asks() {
+        hasDeadLetters = false;
+        startOriginal(
+                builder -> failing(sumsOf(builder.stream("in")).toStream()).to("out"), BAD);
+        startShadow(builder ->
+                sumsOf(builder.stream("in")).toStream().peek((key, sum) -> {}).to("out"));
+
+        assertAsks("dead-letters", "without a dead letter");
+    }
+
+    @Test
     void skipInATopicThatTheCommandIsNotGiven_asks() {
         startOriginal(sums(in -> in), 11, BAD);
         startShadow(sums(this::failing));

@@ -79,12 +79,12 @@ public final class SkipMarks implements OffsetKeeper {
     }
 
     /**
-     * Notes a skip. Caches give two applications other derived results, so those count only if a store lacks them.
+     * Notes a skip.
      *
      * @param lacking the stores that may lack the record. The numbers in their names can differ between versions
      */
     void skipped(FaultContext at, Set<String> deadLetterTopics, List<String> lacking) {
-        if (topic.filter(deadLetterTopics::contains).isEmpty() && !(at.isDerived() && lacking.isEmpty())) {
+        if (topic.filter(deadLetterTopics::contains).isEmpty()) {
             Hasher hash = Hashing.murmur3_128().newHasher();
             FieldBytes.hash(hash, at.sourceRawKey());
             FieldBytes.hash(hash, at.sourceRawValue());
