@@ -342,7 +342,8 @@ final class CompactedInputTest {
         Warnings.infoOf(InputWatch.class, logged -> {
             try (StreamsApp app = harness.app(topology, harness.settings())) {
                 app.start();
-                await().untilAsserted(() -> assertThat(logged.get()).contains("WARN", "input in", cause, "[sum"));
+                await().untilAsserted(
+                                () -> assertThat(logged.get()).contains("WARN", "input in", cause, "[sum", "outputs"));
             }
         });
     }

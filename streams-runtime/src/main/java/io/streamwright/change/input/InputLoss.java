@@ -16,7 +16,10 @@ public record InputLoss(String topic, Set<String> stores, String cause, boolean 
 
     public String describe() {
         return "input " + topic + " " + cause + ", so "
-                + (stores.isEmpty() ? "the outputs of its table" : "the stores " + stores) + " may become wrong";
+                + (stores.isEmpty()
+                        ? "the outputs of its table"
+                        : "the stores " + stores + " and the outputs behind it")
+                + " may become wrong";
     }
 
     /** Returns a copy that is a mere doubt unless a condition holds. */

@@ -16,8 +16,9 @@ enum Excuse {
     /** It has no end, since it is about the later writes too. */
     UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
     STORE_NOT_FILLED("store (\\S+) is not filled"),
-    PARTIAL_INPUT("input .*, so the stores (\\[.*?]) may become wrong"),
-    PARTIAL_INPUT_WITHOUT_STORES("^input (\\S+) .*, so the outputs of its table may become wrong"),
+    PARTIAL_INPUT("input .*, so the stores (\\[.*?]) and the outputs"),
+    /** The table on that input need not have a store. */
+    LOST_TOMBSTONES("^input (\\S+) may have lost unread tombstones"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
     UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),

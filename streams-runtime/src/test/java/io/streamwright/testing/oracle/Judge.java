@@ -63,6 +63,7 @@ final class Judge {
     /** Some warnings state a condition, which the user can check. */
     private boolean hasItsCause(Excuse kind) {
         return switch (kind) {
+            case PARTIAL_INPUT, LOST_TOMBSTONES -> !bases.isWhole();
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;
