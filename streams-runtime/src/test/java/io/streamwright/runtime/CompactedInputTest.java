@@ -438,6 +438,18 @@ final class CompactedInputTest {
     }
 
     @Test
+    void checksHaveNotRun_onlyTheGapOfALaggingReaderIsCommitted() {
+        topology = sumOfStream();
+        InputWatch watch = watch(harness.log(), check -> {});
+        OffsetGap live = gap(0, 1, 1, true);
+        OffsetGap lagging = gap(1, 1, 60_000, true);
+        List.of(live, lagging).forEach(watch::found);
+
+        assertThat(watch.pendingIn(live.partition())).isEmpty();
+        assertThat(watch.pendingIn(lagging.partition())).containsExactly(lagging);
+    }
+
+    @Test
     void lastCheckFails_closeNamesTheGap() {
         topology = sumOfStream();
         InputWatch watch = watch(

@@ -98,9 +98,9 @@ public final class InputWatch implements GapChecks {
     @Override
     public void found(OffsetGap gap) {
         String topic = gap.partition().topic();
-        boolean isMarker = gap.hasMarkers() && gap.ageMs() < liveMsByTopic.getOrDefault(topic, 0L);
+
         var reader = new Reader(gap.partition(), gap.load().isPresent());
-        if (!isMarker
+        if (!isMarker(gap, 0)
                 && !ignoredTopics.contains(topic)
                 && waiting.merge(reader, gap, EARLIER).equals(gap)) {
             pending.compute(reader, (any, first) -> first == null ? waiting.get(reader) : EARLIER.apply(first, gap));
@@ -108,7 +108,13 @@ public final class InputWatch implements GapChecks {
         }
     }
 
-    /** Keeps the metadata of ordinary inputs small: for a topic that is not compacted, the first check is enough. */
+    /** Takes the lag to allow until the first check has looked up the topic's settings. */
+    private boolean isMarker(OffsetGap gap, long assumedLiveMs) {
+        return gap.hasMarkers()
+                && gap.ageMs() < liveMsByTopic.getOrDefault(gap.partition().topic(), assumedLiveMs);
+    }
+
+    /** Leaves the metadata of ordinary inputs as it is: that of a live reader, and of a topic that is known not to be compacted. */
     @Override
     public List<OffsetGap> pendingIn(TopicPartition partition) {
         if (pending.isEmpty() || uncompactedTopics.contains(partition.topic())) {
@@ -116,6 +122,7 @@ public final class InputWatch implements GapChecks {
         }
         return Stream.of(false, true)
                 .flatMap(isLoading -> Stream.ofNullable(pending.get(new Reader(partition, isLoading))))
+                .filter(gap -> !isMarker(gap, LIVE_MS))
                 .toList();
     }
 

@@ -77,7 +77,7 @@ final class PlantedDefectTest {
                         Defect.RESUMED_BEFORE_ALL_ARE_LIVE,
                         SwitchAudit.ALL_LIVE,
                         "LIFETIME,SWITCHES,SEVERAL_INSTANCES,REBALANCES",
-                        21),
+                        22),
                 new Case(Defect.SWITCH_OVERLOOKS_TIMING, Batches.ONCE, "LIFETIME,STREAMS,SWITCHES,BATCHES", 0),
                 new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 4),
                 new Case(Defect.SWITCH_OVERLOOKS_LOST_INPUT, Judge.OUTPUTS, "LIFETIME,SWITCHES,CLEANING", 18),
