@@ -114,13 +114,17 @@ final class StoreNotices {
     Runnable forShadow(boolean fromSavepoint) {
         Runnable first = fromSavepoint ? backUp() : () -> notices = new LinkedHashSet<>();
         int earlier = heard.size();
-        Set<Excuse> ofStarts = Set.of(
-                Excuse.RENUMBERED_STORE, Excuse.UNCERTAIN_OWNER, Excuse.TOLERATED_CHANGE, Excuse.ACCEPTED_QUESTION);
+        Set<Excuse> needingAQuestion = Set.of(
+                Excuse.RENUMBERED_STORE,
+                Excuse.UNCERTAIN_OWNER,
+                Excuse.TOLERATED_CHANGE,
+                Excuse.ACCEPTED_QUESTION,
+                Excuse.PARTIAL_INPUT);
         return () -> {
             first.run();
             heard.stream()
                     .skip(earlier)
-                    .filter(notice -> !ofStarts.contains(notice.kind))
+                    .filter(notice -> !needingAQuestion.contains(notice.kind))
                     .forEach(notices::add);
         };
     }
