@@ -241,7 +241,8 @@ public final class EventTime implements TableGate.Upstream {
         if (!needsReadings) {
             return;
         }
-        Progress latest = monitor.latest(nowMs, othersWait || isUrgent);
+        Progress read = monitor.latest(nowMs, othersWait || isUrgent);
+        Progress latest = holdsWallClock && read.usesSilence() ? progress : read; // it is older than the orders
         boolean isNew = latest.reading().number() != progress.reading().number();
         boolean changed = latest.version() != progress.version() || (isNew && advancesWhenIdle);
         progress = latest;

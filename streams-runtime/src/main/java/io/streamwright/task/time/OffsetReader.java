@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -51,7 +50,7 @@ final class OffsetReader {
 
     private Reading last = Reading.NONE;
     private boolean lastFailed = true;
-    private BooleanSupplier ignoresSilence = () -> false;
+
     private long outages;
 
     OffsetReader(LogTopics topics, String group, Clock clock, Runnable requestRebalance) {
@@ -61,21 +60,15 @@ final class OffsetReader {
         this.addedPartitions = new AddedPartitions(topics, requestRebalance);
     }
 
-    void ignoreSilenceWhile(BooleanSupplier condition) {
-        ignoresSilence = condition;
-    }
-
     /**
      * Reads the offsets of the given partitions.
      *
      * @throws KafkaException if the group's offsets cannot be read
      */
-    Reading read(WatermarkLayout layout, Set<TopicPartition> partitions) {
+    Reading read(WatermarkLayout layout, Set<TopicPartition> partitions, boolean ignoresSilence) {
         long startMs = clock.monotonicMs();
         long waitedMs = last.waitedMs()
-                + (lastFailed || ignoresSilence.getAsBoolean()
-                        ? 0
-                        : Math.min(MAX_SILENCE_MS, startMs - last.monotonicMs()));
+                + (lastFailed || ignoresSilence ? 0 : Math.min(MAX_SILENCE_MS, startMs - last.monotonicMs()));
         long wallClockMs = clock.nowMs();
         outages += lastFailed ? 1 : 0;
         lastFailed = true;

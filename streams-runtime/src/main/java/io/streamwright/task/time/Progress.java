@@ -13,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param version increases when anything changes that could advance a task's time
  * @param shared the newest timestamps and the shifts that tasks have committed for each other, by their saved names
+ * @param usesSilence whether an input can count as silent or idle in it
  * @param failure why later readings have failed, if the last one has
  */
 record Progress(
@@ -21,8 +22,9 @@ record Progress(
         Map<String, TopicProgress> topics,
         Map<TopicPartition, InputProgress> inputs,
         Map<String, Long> shared,
+        boolean usesSilence,
         Optional<String> failure) {
-    static final Progress NONE = new Progress(0, Reading.NONE, Map.of(), Map.of(), Map.of(), Optional.empty());
+    static final Progress NONE = new Progress(0, Reading.NONE, Map.of(), Map.of(), Map.of(), false, Optional.empty());
 
     /** Returns the progress after a new reading, given the latest one that is at least the idle time older. */
     Progress next(WatermarkLayout layout, Reading now, Reading earlier) {
@@ -43,11 +45,18 @@ record Progress(
                 value -> now.plausible(value) == value));
         boolean isSame =
                 failure.isEmpty() && newInputs.equals(inputs) && newShared.equals(shared) && now.hasOffsetsOf(reading);
-        return new Progress(version + (isSame ? 0 : 1), now, newTopics, newInputs, newShared, Optional.empty());
+        return new Progress(
+                version + (isSame ? 0 : 1),
+                now,
+                newTopics,
+                newInputs,
+                newShared,
+                earlier.number() > 0,
+                Optional.empty());
     }
 
     Progress failed(String cause) {
-        return new Progress(version, reading, topics, inputs, shared, Optional.of(cause));
+        return new Progress(version, reading, topics, inputs, shared, usesSilence, Optional.of(cause));
     }
 
     TopicProgress topic(String topic) {

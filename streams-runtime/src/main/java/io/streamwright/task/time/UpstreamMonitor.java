@@ -80,6 +80,8 @@ public final class UpstreamMonitor {
     /** The readings of the last idle time and the one before, by {@link Reading#waitedMs}. */
     private final NavigableMap<Long, Reading> history = new TreeMap<>();
 
+    private BooleanSupplier ignoresSilence = () -> false;
+
     private volatile WatermarkLayout layout;
     private volatile BiPredicate<TaskSpec, SavedTimes> owesRows = (task, committed) -> false;
     private volatile Progress latest = Progress.NONE;
@@ -122,9 +124,12 @@ public final class UpstreamMonitor {
         layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings, areOwed);
     }
 
-    /** Keeps partitions from becoming idle, so that no window closes by the wall clock. */
+    /**
+     * Lets no partition count as idle meanwhile, so that no window closes by the wall clock. That includes earlier silence, of which each
+     * instance has seen a different amount: a task's time would advance when it moves.
+     */
     public synchronized void ignoreSilenceWhile(BooleanSupplier condition) {
-        reader.ignoreSilenceWhile(condition);
+        ignoresSilence = condition;
     }
 
     /** Returns how many input partitions all tasks of the application have. */
@@ -186,9 +191,10 @@ public final class UpstreamMonitor {
         }
         try {
             WatermarkLayout current = layout();
-            Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions, watched)));
+            boolean isHeld = ignoresSilence.getAsBoolean();
+            Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions, watched)), isHeld);
             Reading earlier = remember(now);
-            Progress progress = latest.next(current, now, earlier);
+            Progress progress = latest.next(current, now, isHeld ? Reading.NONE : earlier);
             pace(progress, earlier);
             latest = progress;
             return progress.version() + (now.grownTopics().isEmpty() ? 0 : 1);
