@@ -466,6 +466,25 @@ final class CompactedInputTest {
     }
 
     @Test
+    void topicIsNotCompacted_closeStartsNoFurtherCheck() {
+        var builder = new StreamsBuilder();
+        builder.stream("rows").groupByKey().count();
+        topology = builder.build();
+        List<Runnable> checks = new ArrayList<>();
+        InputWatch watch = watch(harness.log(), check -> {
+            checks.add(check);
+            check.run();
+        });
+        for (long offset : List.of(1L, 3L)) {
+            watch.found(new OffsetGap(new TopicPartition("rows", 0), offset, 1, false, Optional.empty()));
+        }
+
+        watch.close();
+
+        assertThat(checks).hasSize(1);
+    }
+
+    @Test
     void manyPartitionsHaveGaps_eachRequestIsSentOnce() {
         topology = sumOfStream();
         harness.log().topics().alterConfig("in", Map.of(), Set.of("cleanup.policy", "delete.retention.ms"));

@@ -174,7 +174,9 @@ public final class InputWatch implements GapChecks {
 
     private Map<TopicPartition, Long> unchecked() {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-        pending.values().forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
+        pending.values().stream()
+                .filter(gap -> !uncompactedTopics.contains(gap.partition().topic()))
+                .forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
         return offsets;
     }
 
