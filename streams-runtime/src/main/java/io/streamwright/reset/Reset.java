@@ -275,9 +275,7 @@ final class Reset {
                 .forEach(sink -> notes.add("what sink " + sink + " has written stays, and the next start is refused so"
                         + " that nothing is applied twice. Remove it, then start once with "
                         + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + "=" + sink));
-        inventory
-                .deployment()
-                .outputNames()
+        Sets.filter(inventory.deployment().outputNames(), output -> !output.endsWith(SinkDefinition.TOPIC_SUFFIX))
                 .forEach(
                         output -> notes.add(
                                 "output " + output

@@ -14,6 +14,8 @@ import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.log.Logs;
 import io.streamwright.processor.api.Record;
@@ -483,6 +485,28 @@ final class TransactionalSinkTest {
                     .hasMessageContaining("deployment.accepted.changes=db");
         }
         assertThat(values()).isEqualTo(before);
+    }
+
+    @Test
+    void tableIsReset_userIsToldToEmptyItsOutputButNotTheSinksTopic() throws InterruptedException {
+        try (AppHarness harness = harness(1)) {
+            harness.createTopic("rows", 1);
+            var builder = new StreamsBuilder();
+            KTable<String, String> table = builder.table(in, Materialized.as("table"));
+            table.writeTo("db", stored);
+            table.toStream().to("rows");
+            run(harness, builder.build());
+
+            var plan = ApplicationReset.of(settings(harness))
+                    .readingAllInputs(StartingPoint.earliest())
+                    .run();
+
+            assertThat(plan.keptLines())
+                    .filteredOn(line -> line.contains("Empty it"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("output rows ");
+        }
     }
 
     private Topology topology(TransactionalSink<String, String> sink) {
