@@ -2,6 +2,9 @@ package io.streamwright.testing.oracle;
 
 import static io.streamwright.log.simulated.SimulatedCluster.SESSION_TIMEOUT_MS;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskSpec;
@@ -17,6 +20,7 @@ import io.streamwright.task.Task;
 import io.streamwright.topology.ShadowTopics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -30,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Disturbances {
     private static final long TRANSACTION_TIMEOUT_MS = 10_000;
     private static final long LONG_INCIDENT_MS = 12_000;
+    private static final int ABORTS_OF_THE_DEFAULT_HANDLER = 10;
     private static final List<Request> OF_TRANSACTIONS = List.of(Request.PRODUCE, Request.OFFSETS, Request.COMMIT);
 
     private final Choices choices;
@@ -39,6 +44,7 @@ final class Disturbances {
     private final Exposure exposure;
     private final Bystanders bystanders;
 
+    private final Multiset<List<?>> abortsAtOffsets = HashMultiset.create();
     private long outageUntilMs;
     private int cancellations;
 
@@ -288,13 +294,21 @@ final class Disturbances {
                 state.victim = dice.pick(tasks);
                 state.failuresLeft = dice.between(1, 6);
             }
-            if (state.failuresLeft == 0 || !tasks.contains(state.victim)) {
+            if (state.failuresLeft == 0
+                    || !tasks.contains(state.victim)
+                    || (tasks.size() == 1 && !survivesAbort(state.victim))) {
                 return false;
             }
             exposure.ofTask(state.victim.id(), 0);
             state.failuresLeft -= tasks.size() == 1 ? 1 : 0;
             return true;
         });
+    }
+
+    /** Counts an abort. Several faults can meet one task, which rightly stops when the default handler has no attempts left. */
+    private boolean survivesAbort(TaskSpec task) {
+        var offsets = Map.copyOf(Maps.filterKeys(app.committedOffsets(), task.inputs()::containsKey));
+        return abortsAtOffsets.add(List.of(task.id(), offsets), 1) < ABORTS_OF_THE_DEFAULT_HANDLER;
     }
 
     // ---- instances
