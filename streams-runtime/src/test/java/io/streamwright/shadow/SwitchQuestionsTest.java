@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -265,6 +266,22 @@ final class SwitchQuestionsTest {
                 11,
                 BAD);
         startShadow(sums(this::failing));
+
+        assertAsks("dead-letters", "without a dead letter");
+    }
+
+    @Test
+    void bothSkipARecordBeforeStoresWhoseNamesDifferInADigit_asks() {
+        hasDeadLetters = false;
+        Function<String, Consumer<StreamsBuilder>> failingBefore = lacking -> builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            in.to("out");
+            for (String store : List.of("sum1", "sum2")) {
+                (store.equals(lacking) ? failing(in) : in).groupByKey().reduce(Long::sum, Materialized.as(store));
+            }
+        };
+        startOriginal(failingBefore.apply("sum1"), 11, BAD);
+        startShadow(failingBefore.apply("sum2"));
 
         assertAsks("dead-letters", "without a dead letter");
     }

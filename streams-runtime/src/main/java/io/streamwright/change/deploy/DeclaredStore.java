@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StoreRecord;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -44,8 +44,6 @@ record DeclaredStore(
         Set<String> sources,
         Set<String> outputs,
         Partitioning partitioning) {
-    /** Matches the number in a generated name. */
-    static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
 
     /**
      * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
@@ -100,10 +98,6 @@ record DeclaredStore(
                 .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
     }
 
-    static String withoutNumbers(String names) {
-        return GENERATED_NUMBER.matcher(names).replaceAll("#");
-    }
-
     StoreRecord toRecord(String topicId, String deploymentTopicId) {
         return new StoreRecord(
                 role.shape(),
@@ -145,8 +139,7 @@ record DeclaredStore(
         Set<String> of(StoreNode store) {
             return Streams.stream(Traverser.<String>forGraph(successors::get).breadthFirst(store.processors()))
                     .flatMap(node -> topicsByNode.get(node).stream())
-                    .filter(topic ->
-                            !DeclaredStore.GENERATED_NUMBER.matcher(topic).find())
+                    .filter(topic -> !GeneratedNames.isGenerated(topic))
                     .collect(Collectors.toSet());
         }
     }

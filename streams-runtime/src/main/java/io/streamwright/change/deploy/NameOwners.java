@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
@@ -33,8 +34,7 @@ import java.util.stream.Stream;
 record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<String, StoreRecord> now) {
     /** Returns whether a store's name is generated. */
     boolean isUnnamed(String store) {
-        return !nodeOf(store).content().hasChosenName()
-                && DeclaredStore.GENERATED_NUMBER.matcher(store).find();
+        return !nodeOf(store).content().hasChosenName() && GeneratedNames.isGenerated(store);
     }
 
     /** Returns the proof that a store has the rows of another operator; empty if there is none. */
@@ -201,7 +201,7 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
             return new Origin(
                     store.partitioning()
                             .map(rows ->
-                                    Set.copyOf(Collections2.transform(rows.keyedBy(), DeclaredStore::withoutNumbers))),
+                                    Set.copyOf(Collections2.transform(rows.keyedBy(), GeneratedNames::withoutNumbers))),
                     Ancestry.in(store));
         }
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
@@ -74,9 +75,9 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
     static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
         Set<String> peers = new TreeSet<>(Set.of(name));
-        String pattern = DeclaredStore.withoutNumbers(name);
+        String pattern = GeneratedNames.withoutNumbers(name);
         all.forEach((other, record) -> {
-            if (DeclaredStore.withoutNumbers(other).equals(pattern)
+            if (GeneratedNames.withoutNumbers(other).equals(pattern)
                     && !Collections.disjoint(store.sources(), record.sources())) {
                 peers.add(other);
             }

@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import java.util.Collections;
 import java.util.List;
@@ -119,9 +120,7 @@ record StoreChanges(
                 && removed().entrySet().stream()
                         .anyMatch(old -> old.getValue().outputs().equals(outputs)
                                 && Ancestry.in(old.getValue()).isPresent()
-                                && !DeclaredStore.GENERATED_NUMBER
-                                        .matcher(old.getKey())
-                                        .find());
+                                && !GeneratedNames.isGenerated(old.getKey()));
     }
 
     /** Without a record, an empty changelog may be that of a store that has had no row yet. */

@@ -1,6 +1,7 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -27,7 +28,7 @@ final class Surroundings {
     static void addTo(Map<String, StoreRecord> records, Blueprint topology) {
         var flow = new Flow(topology);
         topology.stores().forEach((name, store) -> {
-            if (DeclaredStore.GENERATED_NUMBER.matcher(name).find()) {
+            if (GeneratedNames.isGenerated(name)) {
                 records.computeIfPresent(
                         name, (any, record) -> record.noting(NOTE, List.of(hash(store.processors(), topology, flow))));
             }
@@ -46,8 +47,8 @@ final class Surroundings {
     private static String describe(Set<String> nodes, Blueprint topology) {
         var methods = new DslMethods(topology);
         return topology.nodes(nodes).stream()
-                .map(node ->
-                        DeclaredStore.withoutNumbers(methods.ofNode(node.name()).orElse("")
+                .map(node -> GeneratedNames.withoutNumbers(
+                        methods.ofNode(node.name()).orElse("")
                                 + node.name()
                                 + node.parents()
                                 + inputsOf(node, topology)))

@@ -1,12 +1,12 @@
 package io.streamwright.change.replay;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.FieldBytes;
+import io.streamwright.control.GeneratedNames;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.input.CommittedTime;
@@ -81,15 +81,14 @@ public final class SkipMarks implements OffsetKeeper {
     /**
      * Notes a skip.
      *
-     * @param lacking the stores that may lack the record. The numbers in their names can differ between versions
+     * @param lacking the stores that may lack the record. The generated numbers in their names can differ between versions
      */
     void skipped(FaultContext at, Set<String> deadLetterTopics, List<String> lacking) {
         if (topic.filter(deadLetterTopics::contains).isEmpty()) {
             Hasher hash = Hashing.murmur3_128().newHasher();
             FieldBytes.hash(hash, at.sourceRawKey());
             FieldBytes.hash(hash, at.sourceRawValue());
-            lacking.forEach(store ->
-                    hash.putUnencodedChars(CharMatcher.inRange('0', '9').removeFrom(store)));
+            lacking.forEach(store -> hash.putUnencodedChars(GeneratedNames.withoutNumbers(store)));
             checksum += hash.hash().asLong();
         }
     }
