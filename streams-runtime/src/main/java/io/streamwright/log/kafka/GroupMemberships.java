@@ -13,12 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
@@ -85,7 +83,8 @@ final class GroupMemberships implements AutoCloseable {
             if (exclusive) {
                 requireFree(groupId, instanceId);
             }
-            OtherMembers others = new OtherMembers(groupId, () -> membersOf(groupId), settings.sessionTimeout(), clock);
+            OtherMembers others = new OtherMembers(
+                    groupId, () -> KafkaMembership.describeGroup(admin, groupId), settings.sessionTimeout(), clock);
             KafkaMembership membership = KafkaMembership.join(
                     settings,
                     clients,
@@ -130,19 +129,6 @@ final class GroupMemberships implements AutoCloseable {
         } catch (InvalidConfigurationException unusable) {
             Strictness.of(settings.config()).reject(unusable);
             return Optional.empty();
-        }
-    }
-
-    private String membersOf(String groupId) {
-        try {
-            return KafkaFailures.await(
-                            admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId)
-                    .members()
-                    .stream()
-                    .map(member -> member.clientId() + " on host " + member.host())
-                    .collect(Collectors.joining(", "));
-        } catch (ApiException notTold) {
-            return "(the group could not be described: " + notTold.getMessage() + ")";
         }
     }
 

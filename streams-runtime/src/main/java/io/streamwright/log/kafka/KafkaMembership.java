@@ -194,6 +194,8 @@ final class KafkaMembership implements GroupMembership {
                     giveUpWork();
                     removeStaticMember();
                     waitOutside();
+                } else if (others.shouldDelayJoin()) {
+                    Pause.forMs(RETRY_MS);
                 } else {
                     goesOn = step();
                 }
@@ -233,7 +235,7 @@ final class KafkaMembership implements GroupMembership {
             return false;
         }
         try {
-            if (describeGroup(admin).members().stream()
+            if (describeGroup(admin, groupId()).members().stream()
                     .anyMatch(member -> !member.consumerId().equals(memberId()))) {
                 return true;
             }
@@ -409,7 +411,7 @@ final class KafkaMembership implements GroupMembership {
         String memberId = memberId();
         ConsumerGroupDescription group;
         try {
-            group = describeGroup(confirmer.get());
+            group = describeGroup(confirmer.get(), groupId());
         } catch (GroupIdNotFoundException deletedWhenEmpty) {
             throw new MemberExpelledException(groupId(), memberId);
         }
@@ -418,10 +420,10 @@ final class KafkaMembership implements GroupMembership {
         }
     }
 
-    private ConsumerGroupDescription describeGroup(Admin client) {
+    static ConsumerGroupDescription describeGroup(Admin client, String groupId) {
         var limit = new DescribeConsumerGroupsOptions().timeoutMs((int) REBALANCE_LIMIT.toMillis());
         return KafkaFailures.await(
-                client.describeConsumerGroups(Set.of(groupId()), limit).describedGroups(), groupId());
+                client.describeConsumerGroups(Set.of(groupId), limit).describedGroups(), groupId);
     }
 
     @Override
