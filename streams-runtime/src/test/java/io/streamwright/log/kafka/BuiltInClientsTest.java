@@ -7,6 +7,7 @@ import io.streamwright.testing.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.junit.jupiter.api.Test;
 
 final class BuiltInClientsTest {
@@ -36,5 +37,16 @@ final class BuiltInClientsTest {
 
         assertThat(BuiltInClients.unlessReplacedIn(Map.of("default.client.supplier", own)))
                 .isSameAs(own);
+    }
+
+    @Test
+    void adminClient_doesNotListAllSettings() {
+        List<String> lists = Warnings.infoOf(
+                AbstractConfig.class,
+                captured -> BuiltInClients.unlessReplacedIn(Map.of())
+                        .getAdmin(CONFIG)
+                        .close(Duration.ZERO));
+
+        assertThat(lists).noneMatch(line -> line.contains("AdminClientConfig values"));
     }
 }
