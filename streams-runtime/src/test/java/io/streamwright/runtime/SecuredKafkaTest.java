@@ -293,13 +293,15 @@ final class SecuredKafkaTest {
 
         try (StreamsApp app = app()) {
             assertThat(Warnings.of(Limitations.class, app::start))
-                    .singleElement()
-                    .asString()
-                    .contains(
-                            "DELETE on " + ID + "-grouped-repartition",
-                            "DESCRIBE_CONFIGS on",
-                            "READ on " + OUT,
-                            "DESCRIBE on __consumer_offsets");
+                    .satisfiesExactly(
+                            optional -> assertThat(optional)
+                                    .contains(
+                                            "DELETE on " + ID + "-grouped-repartition",
+                                            "DESCRIBE_CONFIGS on",
+                                            "READ on " + OUT)
+                                    .doesNotContain("__consumer_offsets"),
+                            hazard ->
+                                    assertThat(hazard).contains("grant DESCRIBE on __consumer_offsets", "count twice"));
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
         }
         write();

@@ -114,10 +114,7 @@ public record ClusterCheck(
                             Failover.topicOf(application.id()),
                             Limitations.DEPLOYMENT_CHECK,
                             DeploymentTopic.specFor(application.id(), creation.common())));
-            found.off()
-                    .forEach(off -> off.missing()
-                            .forEach(operation -> check.lack(
-                                    Preflight.Acl.onTopic(operation, off.topic().orElseThrow()))));
+            found.missingAcls().forEach((topic, operation) -> check.lack(Preflight.Acl.onTopic(operation, topic)));
             found.summary().forEach(feature -> check.refuse("off: " + feature));
             found.hazards().forEach(hazard -> check.refuse("WARNING: " + hazard));
         }

@@ -5,7 +5,10 @@ import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMultimap;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
@@ -30,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the optional features that a cluster or its ACLs turn off, and the changelogs that do not keep their state. It
+ * Finds the optional features that a cluster or its ACLs turn off, and the hazards to results. It
  * changes nothing. Confined to one thread.
  */
 public final class Limitations {
@@ -41,12 +44,14 @@ public final class Limitations {
     private static final String PURGE = "deleting consumed and expired records";
     private static final String SETTINGS = "checking topic settings";
     private static final String MARKERS = "identifying skipped markers";
+    private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
     private final TopicCreation creation;
     private final LogTopics topics;
     private final Set<String> visible;
     private final List<Limitation> off = new ArrayList<>();
     private final List<String> hazards = new ArrayList<>();
+    private final Multimap<String, AclOperation> missingAcls = LinkedHashMultimap.create();
 
     private Limitations(TopicCreation creation) {
         this.creation = creation;
@@ -115,8 +120,7 @@ public final class Limitations {
                 creation.firstAccepted(topic, true, topics::checkCreation);
             }
         } catch (AuthorizationException denied) {
-            off.add(Limitation.of(
-                    feature, topic.name(), List.of(AclOperation.CREATE, AclOperation.READ, AclOperation.WRITE)));
+            lacks(feature, topic.name(), List.of(AclOperation.CREATE, AclOperation.READ, AclOperation.WRITE));
         } catch (TopicExistsException createdMeanwhile) {
             needs(feature, topic.name(), AclOperation.READ, AclOperation.WRITE);
         } catch (RetriableException outage) {
@@ -133,10 +137,20 @@ public final class Limitations {
                         MARKERS + " and ending the transactions of failed instances early",
                         "the cluster does not describe transactions"));
             }
-            needs(MARKERS, "__consumer_offsets", AclOperation.DESCRIBE);
-            needs("committing without denials in the audit log", "__consumer_offsets", AclOperation.DESCRIBE);
+            checkOffsets();
         } catch (AuthorizationException required) {
             LOG.debug("the application's transactional ids are denied, which its first task reports", required);
+        }
+    }
+
+    private void checkOffsets() {
+        List<AclOperation> denied = Refusals.denied(topics, OFFSETS_TOPIC, AclOperation.DESCRIBE);
+        if (!denied.isEmpty()) {
+            missingAcls.putAll(OFFSETS_TOPIC, denied);
+            hazards.add("grant DESCRIBE on " + OFFSETS_TOPIC + ", which reveals no offsets. Without it, input can count"
+                    + " twice on brokers of Kafka 4.3.0 and 4.4.0, because a transaction marker that they skip there"
+                    + " goes unnoticed. On any broker, aborts and slow commits cause denials in the audit log."
+                    + " See docs/operate/kafka.md#skipped-markers");
         }
     }
 
@@ -144,16 +158,22 @@ public final class Limitations {
     private boolean needs(String feature, String topic, AclOperation... operations) {
         List<AclOperation> denied = Refusals.denied(topics, topic, operations);
         if (!denied.isEmpty()) {
-            off.add(Limitation.of(feature, topic, denied));
+            lacks(feature, topic, denied);
         }
         return denied.isEmpty();
     }
 
-    public List<Limitation> off() {
-        return List.copyOf(off);
+    private void lacks(String feature, String topic, List<AclOperation> denied) {
+        off.add(new Limitation(feature, "needs " + Joiner.on(", ").join(denied) + " on", Optional.of(topic)));
+        missingAcls.putAll(topic, denied);
     }
 
-    /** Returns a sentence with its remedy for each changelog that loses state. */
+    /** Returns the denied operations by topic, for features and hazards alike. */
+    public Multimap<String, AclOperation> missingAcls() {
+        return ImmutableMultimap.copyOf(missingAcls);
+    }
+
+    /** Returns a sentence with its remedy for each setting or missing ACL that can make results wrong. */
     public List<String> hazards() {
         return List.copyOf(hazards);
     }
@@ -181,16 +201,11 @@ public final class Limitations {
     /**
      * A feature that is off.
      *
-     * @param topic the topic on which the {@code missing} ACLs would turn it on; empty if no ACL would
+     * @param topic the topic on which ACLs would turn it on; empty if no ACL would
      */
-    public record Limitation(String feature, String reason, Optional<String> topic, List<AclOperation> missing) {
+    private record Limitation(String feature, String reason, Optional<String> topic) {
         static Limitation of(String feature, String reason) {
-            return new Limitation(feature, reason, Optional.empty(), List.of());
-        }
-
-        static Limitation of(String feature, String topic, List<AclOperation> missing) {
-            return new Limitation(
-                    feature, "needs " + Joiner.on(", ").join(missing) + " on", Optional.of(topic), missing);
+            return new Limitation(feature, reason, Optional.empty());
         }
     }
 }
