@@ -209,7 +209,7 @@ public class StreamsConfig extends AbstractConfig {
      *       get the records of a store that is loaded from its source topic.
      *   <li>A rewind would lose a punctuation that was scheduled outside {@code init}, so a task that has one also
      *       skips only failing steps, and warns. The exception is a processor whose {@code init} scans a store: it is
-     *       expected to schedule such punctuations again.
+     *       expected to schedule such punctuations again, and the task warns if it schedules none of them.
      *   <li>A derived result that differs after each rewind, such as a session by the wall clock, cannot be left out.
      *       After four such rewinds, the transaction skips only the failing steps of its results, and the task warns
      *       once.

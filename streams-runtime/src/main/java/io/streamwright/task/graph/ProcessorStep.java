@@ -25,6 +25,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class ProcessorStep extends GraphNode {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessorStep.class);
 
     private final ProcessorNode definition;
     private final NodeContext context;
@@ -62,6 +66,8 @@ final class ProcessorStep extends GraphNode {
 
     /** The {@link EmitOnCommit} processors that the wrapped supplier has created. The running one may be among them. */
     private final List<EmitOnCommit> decorated = new ArrayList<>();
+
+    private boolean hasWarnedOfPunctuations;
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
@@ -138,6 +144,7 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
+        warnOfLostPunctuations();
         if (hasScanned.getAsBoolean()) {
             task.punctuations().expectRebuildBy(this);
         }
@@ -152,6 +159,19 @@ final class ProcessorStep extends GraphNode {
         hasUnseenWrites =
                 (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
         task.cursor().moveTo(null);
+    }
+
+    private void warnOfLostPunctuations() {
+        if (task.punctuations().hasMissedRebuild(this) && !hasWarnedOfPunctuations) {
+            hasWarnedOfPunctuations = true;
+            LOG.warn(
+                    "processor {} of task {} has lost the punctuations that it scheduled outside init: a skip or an abort"
+                            + " has recreated it, and its init did not schedule them again. Schedule them in init from the"
+                            + " stores {}, or use timers (logged once)",
+                    name(),
+                    task.environment().taskId(),
+                    stores());
+        }
     }
 
     private Object newInstance(Supplier<?> supplier) {

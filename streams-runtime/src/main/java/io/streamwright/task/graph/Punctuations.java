@@ -7,6 +7,7 @@ import io.streamwright.processor.Punctuator;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +66,16 @@ public final class Punctuations implements TransactionalState {
 
     private final Set<GraphNode> rebuilding = new HashSet<>();
 
+    /** The closed processors that are expected to rebuild committed schedules, with the number of their other schedules. */
+    private final Map<GraphNode, Long> awaitingRebuild = new HashMap<>();
+
+    /** How many schedules were made so far, and by the end of the last init, sealed transaction and commit. */
     private long scheduled;
+
+    private long scheduledAtInit;
+    private long scheduledAtSeal;
+    private long scheduledAtCommit;
+
     private long steps;
 
     /**
@@ -117,9 +128,31 @@ public final class Punctuations implements TransactionalState {
 
     /** Forgets the schedules of one processor, which is closing. */
     void cancelAll(GraphNode node) {
+        if (rebuilding.contains(node)) {
+            long fromInit = runningAmongFirst(scheduledAtInit, node);
+            // Uncommitted schedules are made again when their records are repeated.
+            if (runningAmongFirst(scheduledAtCommit, node) > fromInit) {
+                awaitingRebuild.put(node, fromInit);
+            }
+        }
         streamTime.removeAll(node);
         wallClock.removeAll(node);
         irreplaceable.removeIf(schedule -> schedule.cadence.node.equals(node));
+    }
+
+    private long runningAmongFirst(long count, GraphNode node) {
+        return Stream.concat(streamTime.of(node), wallClock.of(node))
+                .filter(schedule -> schedule.sequence < count)
+                .count();
+    }
+
+    /**
+     * Returns whether the {@code init} that has just run rebuilt none of the schedules that were expected of it. Schedules
+     * have no names, and one may replace many, so any additional one counts as a rebuild.
+     */
+    boolean hasMissedRebuild(GraphNode node) {
+        Long others = awaitingRebuild.remove(node);
+        return others != null && runningAmongFirst(scheduled, node) <= others;
     }
 
     /** Notes that a processor's {@code init} scans a store, from which it can rebuild the schedules that it makes later. */
@@ -168,12 +201,14 @@ public final class Punctuations implements TransactionalState {
 
     @Override
     public void sealed() {
+        scheduledAtSeal = scheduled;
         sealedDueTimes = openDueTimes;
         openDueTimes = new HashMap<>();
     }
 
     @Override
     public void committed() {
+        scheduledAtCommit = scheduledAtSeal;
         steps += sealedDueTimes.size();
         committedDueTimes.putAll(sealedDueTimes);
         sealedDueTimes = Map.of();
@@ -195,6 +230,7 @@ public final class Punctuations implements TransactionalState {
             initProcessors.run();
         } finally {
             initial = null;
+            scheduledAtInit = scheduled;
         }
         Map<Cadence, List<Schedule>> byCadence = new LinkedHashMap<>();
         for (Schedule schedule : made) {
@@ -369,6 +405,10 @@ public final class Punctuations implements TransactionalState {
             schedule.dueMs = dueMs;
             add(schedule);
             return true;
+        }
+
+        Stream<Schedule> of(GraphNode node) {
+            return byNode.getOrDefault(node, Collections.emptyNavigableSet()).stream();
         }
 
         void removeAll(GraphNode node) {

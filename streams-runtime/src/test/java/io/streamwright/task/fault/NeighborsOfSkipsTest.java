@@ -30,6 +30,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.Warnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -268,7 +269,7 @@ class NeighborsOfSkipsTest {
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("due"), Serdes.String(), Serdes.String()));
         in.to("copy");
         in.peek((key, value) -> failIf(key.equals("bob")))
-                .process(() -> new Reminders(isRebuiltInInit), "due")
+                .process(() -> new Reminders(isRebuiltInInit, isRebuiltInInit), "due")
                 .to("out");
 
         try (var app = new SkippingApp(builder, "record")) {
@@ -280,6 +281,23 @@ class NeighborsOfSkipsTest {
             assertThat(app.deadLetters())
                     .containsExactly(
                             isRebuiltInInit ? "bob=2 input none in" : "bob=2 input kept in", "bob=3 input none in");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void initScansAStore_skipWarnsUnlessItSchedulesAgain(boolean rebuilds) {
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("due"), Serdes.String(), Serdes.String()));
+        in.process(() -> new Reminders(true, rebuilds), "due");
+        failAfterOutput(in);
+
+        try (var app = new SkippingApp(builder, "record")) {
+            app.pipe("ann=1");
+
+            assertThat(Warnings.of("io.streamwright.task.graph.ProcessorStep", () -> app.pipe("bob=bad")))
+                    .hasSize(rebuilds ? 0 : 1)
+                    .allMatch(line -> line.contains("has lost the punctuations") && line.contains("[due]"));
         }
     }
 
@@ -308,11 +326,13 @@ class NeighborsOfSkipsTest {
     }
 
     private static final class Reminders extends ContextualProcessor<String, String, String, String> {
+        private final boolean scans;
         private final boolean rebuilds;
         private final Map<String, Cancellable> schedules = new HashMap<>();
         private KeyValueStore<String, String> due;
 
-        Reminders(boolean rebuilds) {
+        Reminders(boolean scans, boolean rebuilds) {
+            this.scans = scans;
             this.rebuilds = rebuilds;
         }
 
@@ -320,9 +340,11 @@ class NeighborsOfSkipsTest {
         public void init(ProcessorContext<String, String> context) {
             super.init(context);
             due = context.getStateStore("due");
-            if (rebuilds) {
+            if (scans) {
                 try (var rows = due.all()) {
-                    rows.forEachRemaining(row -> schedule(row.key));
+                    if (rebuilds) {
+                        rows.forEachRemaining(row -> schedule(row.key));
+                    }
                 }
             }
         }

@@ -11,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +157,26 @@ class PunctuationsTest {
         wallClock(10);
 
         assertThat(ran).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"committed,1,true", "committed,2,false", "uncommitted,1,false", "cancelled,1,false"})
+    void scheduleMadeOutsideInit_isMissedOnlyIfNothingMakesItAgain(String state, int inNextInit, boolean isMissed) {
+        rewind(new SavedTimes(), () -> everyTenFrom(10));
+        punctuations.expectRebuildBy(node);
+        commit();
+        Cancellable later =
+                punctuations.schedule(node, PunctuationType.STREAM_TIME, 0, OptionalLong.empty(), 10, ran::add);
+        if (state.equals("cancelled")) {
+            later.cancel();
+        }
+        if (!state.equals("uncommitted")) {
+            commit();
+        }
+
+        rewind(new SavedTimes(), () -> LongStream.range(0, inNextInit).forEach(this::everyTenFrom));
+
+        assertThat(punctuations.hasMissedRebuild(node)).isEqualTo(isMissed);
     }
 
     private void everyTenFrom(long firstMs) {
