@@ -34,6 +34,7 @@ import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.Stores;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URL;
@@ -51,6 +52,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -240,6 +242,30 @@ final class RoutedStoreTest {
         assertThatThrownBy(() -> store.withPartitioner((topic, key, value, count) -> Optional.of(Set.of(count)))
                         .get("a"))
                 .hasMessageContaining("from 0 to 2");
+    }
+
+    @Test
+    void keysAreNotWhereTheyHash_missWarnsOfThatStoreOnly() throws InterruptedException {
+        var utf16 = new Serdes.StringSerde();
+        utf16.configure(Map.of("serializer.encoding", "UTF-16", "deserializer.encoding", "UTF-16"), true);
+        StreamsApp app = runEmbedded(builder -> {
+            KStream<String, String> in = builder.stream(input);
+            in.toTable(Materialized.as("latest"));
+            in.toTable(Materialized.as("misplaced", utf16, Serdes.String()));
+        });
+        List<String> warnings = new CopyOnWriteArrayList<>();
+
+        Warnings.ofAll(warnings::add, () -> {
+            assertThat(app.routedStore("latest").get("absent")).isNull();
+            assertThat(KEYS).map(key -> app.routedStore("misplaced").get(key)).containsNull();
+            await().atMost(AppHarness.LONG).until(() -> warnings.toString().contains("withPartitioner"));
+        });
+
+        assertThat(warnings)
+                .filteredOn(line -> line.contains("withPartitioner"))
+                .singleElement()
+                .asString()
+                .contains("miss keys of store misplaced");
     }
 
     @Test

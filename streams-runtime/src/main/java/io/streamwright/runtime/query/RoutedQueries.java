@@ -15,6 +15,7 @@ import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import io.streamwright.query.RoutedStore;
 import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
@@ -142,13 +143,14 @@ public final class RoutedQueries implements AutoCloseable {
                             new KeyLookup.Entry(task, row.value, OptionalLong.empty(), Optional.of(row.key.window())))
                     .toList();
         }
-        return Optional.ofNullable(rows.getTimestamped(key)).stream()
-                .map(row -> new KeyLookup.Entry(
+        ValueAndTimestamp<Object> row = rows.getTimestamped(key);
+        return row == null
+                ? List.of()
+                : List.of(new KeyLookup.Entry(
                         task,
                         row.value(),
                         row.timestamp() < 0 ? OptionalLong.empty() : OptionalLong.of(row.timestamp()),
-                        Optional.empty()))
-                .toList();
+                        Optional.empty()));
     }
 
     private RoutedView<Object, Object> view(StoreNode node) {
@@ -177,7 +179,8 @@ public final class RoutedQueries implements AutoCloseable {
                 tasks::partitioner);
         Supplier<StoreSerdes<Object, Object>> current =
                 stores.isGlobal(node.name()) ? () -> serdes.withTopic(serdeTopicOfGlobal(node.name())) : () -> serdes;
-        return new RoutedView<>(new RoutedView.Target<>(builder.spec(), current, placement, router));
+        var misplaced = new MisplacedKeys(node.name(), stores, router, Clock.system());
+        return new RoutedView<>(new RoutedView.Target<>(builder.spec(), current, placement, router, misplaced));
     }
 
     /** It depends on the local state, so it is unknown until the store is open. */

@@ -100,8 +100,12 @@ record RoutedView<K, V>(
         ToIntFunction<List<TaskSpec>> partitioning = tasks -> target.placement().partition(key, partitioner, tasks);
         var call = new RoutedCall(
                 store, () -> target.router().routes(store, read, maxStalenessMs, partitioning), Clock.system());
+        List<KeyEntry> entries = call.run(timeoutMs);
+        if (entries.isEmpty() && partitioner == null) { // a caller with a partitioner may want just that partition
+            target.misplaced().missed(read.get(), partitioning);
+        }
         List<R> results = new ArrayList<>();
-        for (KeyEntry entry : call.run(timeoutMs)) {
+        for (KeyEntry entry : entries) {
             V value = target.serdes().get().readValue(entry.value(), KeyEntry.LAYOUT);
             if (value != null) {
                 results.add(result.apply(entry, value));
@@ -156,5 +160,9 @@ record RoutedView<K, V>(
      * @param serdes fails like a local query while a global store is not open
      */
     record Target<K, V>(
-            StoreSpec<?> spec, Supplier<StoreSerdes<K, V>> serdes, KeyPlacement placement, KeyRouter router) {}
+            StoreSpec<?> spec,
+            Supplier<StoreSerdes<K, V>> serdes,
+            KeyPlacement placement,
+            KeyRouter router,
+            MisplacedKeys misplaced) {}
 }
