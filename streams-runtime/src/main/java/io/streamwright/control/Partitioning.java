@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.streamwright.topology.RowKind;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +51,10 @@ public record Partitioning(
         PARTITION,
         /** Only the user knows, whose processor or partitioner decides. */
         UNKNOWN
+    }
+
+    public static byte[] withoutWindow(byte[] key, int windowBytes) {
+        return windowBytes == 0 ? key : Arrays.copyOf(key, Math.max(0, key.length - windowBytes));
     }
 
     static Optional<Partitioning> parse(Map<String, String> fields) {

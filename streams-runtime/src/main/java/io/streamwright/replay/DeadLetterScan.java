@@ -130,13 +130,14 @@ final class DeadLetterScan {
         this.ledger = new ReplayLedger(application.log(), application.id());
         this.history = History.of(application.log(), application.id());
         this.acceptsUnordered = acceptsUnordered;
-        this.changes = new LaterChanges(application.id(), history);
+
         LogTopics topics = application.log().topics();
         Set<String> grown = history.grownInputs().stream()
                 .filter(input -> input.isHashed() && application.hasGrown(input))
                 .map(GrownInput::topic)
                 .collect(Collectors.toSet());
         this.placement = new ReplayPlacement(history.image().deployment().stores(), topics.partitionCounts(grown));
+        this.changes = new LaterChanges(application.id(), history, placement);
         this.replaysEndOffset = hasReplays
                 ? requireNonNull((isExact ? topics.endOffsets(Set.of(replays)) : topics.stableOffsets(Set.of(replays)))
                         .get(replays))

@@ -3,6 +3,7 @@ package io.streamwright.replay;
 import com.google.common.base.Splitter;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.OwnTopics;
+import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Builds;
@@ -24,13 +25,15 @@ import java.util.stream.Stream;
 final class LaterChanges {
     private final String applicationId;
     private final History history;
+    private final ReplayPlacement placement;
     private final EditMarks edits;
     private final Builds builds;
     private final boolean isOfEarlierRelease;
 
-    LaterChanges(String applicationId, History history) {
+    LaterChanges(String applicationId, History history, ReplayPlacement placement) {
         Map<String, StoreRecord> stores = history.image().deployment().stores();
         this.history = history;
+        this.placement = placement;
         this.applicationId = applicationId;
         this.edits = EditMarks.in(stores);
         this.builds = new Builds(stores);
@@ -131,6 +134,13 @@ final class LaterChanges {
             warnings.add(
                     "stores " + Builds.namesIn(aggregations)
                             + " get updates from before a reset or rescale. If a reset has emptied their tables, leave those out with --since, or rename the stores afterwards to rebuild them");
+        }
+        String source = deadLetter.source().orElseThrow().topic();
+        if ((mayBeReset || isRestored) && placement.lacksRuleFor(source)) {
+            warnings.add(
+                    "records of topic " + source
+                            + " are replayed in their former partitions, because a rescale has placed its rows by a rule of yours."
+                            + " If their keys have moved since they failed, they miss their rows: leave them out with --since, and write their input again");
         }
         if (edits.has(EditMarks.EVERYWHERE, EditMarks.Change.TESTED, deadLetter.lastEdit())) {
             warnings.add(

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
@@ -108,14 +110,15 @@ final class Redistribution {
         return copy.finish();
     }
 
-    /** Returns the inputs whose whole keys are known to be partitioned by default, because a store's rows were. */
+    /** Returns the inputs whose keys are known to be partitioned by default, because a store's rows were. */
     private Set<String> hashedInputs(String store) {
         RowPlacement placement = placementOf(store);
         Partitioning rows = placement.partitioning();
-        boolean isByHash = placement.keys().grows()
-                && rows.windowBytes() == 0
-                && Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
-        return isByHash ? rows.keyedBy() : Set.of();
+        boolean isByHash =
+                placement.keys().grows() && Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
+        // A response has the key of the store, and not that of the record which placed its row.
+        boolean hasOtherKeys = rescaling.recordKeys.containsKey(store);
+        return Sets.filter(rows.keyedBy(), topic -> isByHash && !(hasOtherKeys && RecordedKinds.hasResponses(topic)));
     }
 
     private SavedTopic move(String name, StoreRecord store, SavedTopic changelog, Path from) {
@@ -238,7 +241,7 @@ final class Redistribution {
         if (image.description().isOfWindowedAggregation()
                 && keys.after() % keys.before() != 0
                 && !image.allKeysMatch((key, partition) -> Arrays.equals(
-                        placement.recordKey().apply(key), RowPlacement.withoutWindow(key, windowBytes)))) {
+                        placement.recordKey().apply(key), Partitioning.withoutWindow(key, windowBytes)))) {
             throw new SavepointException("store " + image.name()
                     + " has windows, and other keys than its records. Choose a multiple of " + keys.before()
                     + " partitions");

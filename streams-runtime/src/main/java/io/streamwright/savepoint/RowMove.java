@@ -80,7 +80,7 @@ record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, L
         forEach((row, former) -> {
             Subscription old = serde.deserializer().deserialize(placement.store(), row.value());
             if (old != null) {
-                byte[] leftKey = RowPlacement.withoutWindow(
+                byte[] leftKey = Partitioning.withoutWindow(
                         old.primaryKey().get(), left.partitioning().kind().windowBytes());
                 Subscription next = old.moved(partition -> left.of(leftKey, partition));
                 byte[] foreignKey = FieldBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key())));

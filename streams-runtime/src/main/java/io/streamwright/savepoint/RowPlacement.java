@@ -2,7 +2,6 @@ package io.streamwright.savepoint;
 
 import io.streamwright.control.Partitioning;
 import io.streamwright.topology.RowKind;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -29,13 +28,9 @@ record RowPlacement(
                 store,
                 partitioning,
                 topics.ofLargest(partitioning.keyedBy()),
-                key -> given.apply(withoutWindow(key, windowBytes)),
+                key -> given.apply(Partitioning.withoutWindow(key, windowBytes)),
                 rescaling.partitionerOf(partitioning.keyedBy()));
         return rescaling.staying.contains(store) ? placement.staying() : placement;
-    }
-
-    static byte[] withoutWindow(byte[] key, int windowBytes) {
-        return windowBytes == 0 ? key : Arrays.copyOf(key, Math.max(0, key.length - windowBytes));
     }
 
     RowPlacement staying() {

@@ -14,6 +14,7 @@ import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Joined;
@@ -27,6 +28,7 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.kstream.WindowedSerdes;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -46,6 +48,7 @@ import io.streamwright.state.WindowStore;
 import io.streamwright.testing.InMemorySink;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +90,7 @@ final class RescaleTest {
     private Path directory;
 
     private AppHarness harness;
+    private volatile boolean hasBug;
 
     @BeforeEach
     void createTopics() {
@@ -246,6 +250,92 @@ final class RescaleTest {
 
     @Test
     void deadLettersAreReplayedAfterARescale_meetTheirState() throws InterruptedException {
+        write("a", 1_000);
+        write("b", 2_000);
+
+        List<String> warnings = replayAfter(TO_SIX, topology(input -> concatenate(input.mapValues(this::failAtB))));
+
+        assertEachKeyHas("a", "ab");
+        assertThat(warnings).noneMatch(warning -> warning.contains("former partitions"));
+    }
+
+    @Test
+    void deadLettersAreReplayedAfterARescaleWithAPartitioner_warns() throws InterruptedException {
+        write("b", 2_000);
+
+        List<String> warnings = replayAfter(
+                TO_SIX.withPartitioner("in", KeyPartitioner::partition),
+                topology(input -> concatenate(input.mapValues(this::failAtB))));
+
+        assertThat(warnings)
+                .anyMatch(warning -> warning.startsWith("records of topic in are replayed in their former partitions"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"response", "response of a second join", "subscription"})
+    void foreignKeyJoinOfWindowsIsReplayedAfterARescale_joinsEveryWindow(String skipped) throws InterruptedException {
+        harness.createTopic("right", 4);
+        harness.write("right", List.of(new ProducerRecord<>("right", null, 1L, "b", "b")));
+        var builder = new StreamsBuilder();
+        KTable<String, String> right = builder.table("right", Materialized.as("rights"));
+        KTable<Windowed<String>, String> left = builder.<String, String>stream("in")
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
+                .reduce(String::concat);
+        if (skipped.contains("second")) {
+            left = left.join(right, value -> value, (own, other) -> own, Materialized.as("first"));
+        }
+        left.join(
+                        skipped.equals("subscription") ? right.mapValues(this::failAtB) : right,
+                        value -> value,
+                        (own, other) -> own + failAtB(other))
+                .toStream((window, value) -> window.key())
+                .to("out", Produced.with(Serdes.String(), Serdes.String()));
+
+        Topology joins = builder.build();
+        harness.runToEnd(joins);
+        write("b", 2_000);
+
+        replayAfter(TO_SIX, joins);
+
+        assertEachKeyHas("bb");
+    }
+
+    @Test
+    void inputWithWindowedKeysIsReplayedAfterARescale_meetsItsState() throws InterruptedException {
+        harness.createTopic("windows", 4);
+        write("a", 1_000);
+        write("b", 2_000);
+        var keys = WindowedSerdes.timeWindowedSerdeFrom(String.class, MINUTE.toMillis());
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
+                .reduce(
+                        (former, latest) -> latest,
+                        Materialized.<String, String, WindowStore<Bytes, byte[]>>as("latest")
+                                .withCachingDisabled())
+                .toStream()
+                .to("windows", Produced.keySerde(keys));
+        builder.stream("windows", Consumed.with(keys, Serdes.String()))
+                .mapValues(this::failAtB)
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream((window, value) -> window.key())
+                .to("out", Produced.with(Serdes.String(), Serdes.String()));
+
+        replayAfter(TO_SIX, builder.build());
+
+        assertEachKeyHas("a", "ab");
+    }
+
+    private String failAtB(String value) {
+        checkState(!(hasBug && value.equals("b")));
+        return value;
+    }
+
+    /** Skips the failing records, rescales and replays them. Returns the replay's warnings. */
+    private List<String> replayAfter(Rescaling rescaling, Topology topology) throws InterruptedException {
         harness.createTopic("dead", 1);
         String[] settings = {
             "errors.dead.letter.queue.topic.name",
@@ -253,19 +343,16 @@ final class RescaleTest {
             "processing.exception.handler",
             LogAndContinueProcessingExceptionHandler.class.getName()
         };
-        var hasBug = new AtomicBoolean(true);
-        Topology picky = topology(
-                input -> concatenate(input.peek((key, value) -> checkState(!(hasBug.get() && value.equals("b"))))));
-        write("a", 1_000);
-        write("b", 2_000);
-        harness.runToEnd(picky, settings);
-
-        rescale(TO_SIX);
-        hasBug.set(false);
-        DeadLetterQueue.of(harness.settings(settings)).replay(any -> true);
-        harness.runToEnd(picky, settings);
-
-        assertEachKeyHas("a", "ab");
+        hasBug = true;
+        harness.runToEnd(topology, settings);
+        rescale(rescaling);
+        hasBug = false;
+        List<String> warnings = new ArrayList<>();
+        DeadLetterQueue.of(harness.settings(settings))
+                .withWarnings(warnings::add)
+                .replay(any -> true);
+        harness.runToEnd(topology, settings);
+        return warnings;
     }
 
     @Test

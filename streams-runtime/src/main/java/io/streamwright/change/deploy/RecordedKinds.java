@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -28,8 +27,9 @@ public final class RecordedKinds {
     private static final Pattern OF_SUBSCRIPTIONS =
             Pattern.compile("KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-\\d{10}|.+-subscription-store");
 
-    private static final Pattern OF_FOREIGN_KEYS =
-            Pattern.compile("(?i).+subscription-(registration|response)(-\\d+)?-topic");
+    private static final Pattern OF_REQUESTS = Pattern.compile("(?i).+subscription-registration(-\\d+)?-topic");
+    private static final Pattern OF_RESPONSES = Pattern.compile("(?i).+subscription-response(-\\d+)?-topic");
+
     private static final Pattern OF_DELAYED = Pattern.compile("(?s).*[0-9a-f]{16}");
 
     /** The length of a timer's type and due time. */
@@ -65,12 +65,12 @@ public final class RecordedKinds {
     public static Optional<RowKind> ofTopic(String topic, StoreRecord record, List<LogRecord> firstRows) {
         Optional<RowKind> declared =
                 record.partitioning().filter(Partitioning::isDeclared).map(Partitioning::kind);
-        Matcher join = OF_FOREIGN_KEYS.matcher(topic);
+
         if (declared.isPresent()) {
             return declared;
         }
-        if (join.matches()) {
-            return Optional.of(join.group(1).equalsIgnoreCase("response") ? RowKind.RESPONSES : RowKind.REQUESTS);
+        if (hasSubscriptions(topic) || hasResponses(topic)) {
+            return Optional.of(hasResponses(topic) ? RowKind.RESPONSES : RowKind.REQUESTS);
         }
         if (topic.endsWith(SinkDefinition.TOPIC_SUFFIX)) {
             boolean isShared = firstRows.stream()
@@ -85,6 +85,15 @@ public final class RecordedKinds {
                         .map(row -> requireNonNull(row.value()))
                         .allMatch(value -> hasByte(value, value.length - 1, 0, 5));
         return haveFlags ? Optional.empty() : Optional.of(RowKind.RECORDS);
+    }
+
+    static boolean hasSubscriptions(String topic) {
+        return OF_REQUESTS.matcher(topic).matches();
+    }
+
+    /** Returns whether a topic has the responses of a foreign-key join, whose keys are those of its left table. */
+    public static boolean hasResponses(String topic) {
+        return OF_RESPONSES.matcher(topic).matches();
     }
 
     /** Returns whether a table passes the headers of a row to its serdes. */

@@ -7,9 +7,9 @@ import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.input.RecordBytes;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -43,25 +43,19 @@ public record Replay(
         return new TopicPartition(source.topic(), target);
     }
 
-    /** Returns a copy for the partition of its key among a number of them. */
-    public Replay hashedAmong(int partitions) {
-        byte[] key = record.key();
-        return key == null ? this : movedTo(KeyPartitioner.partition(key, partitions));
-    }
-
     public Replay movedTo(int partition) {
         return new Replay(id, source, partition, record, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
-    /** Returns a copy of a foreign-key subscription whose left row is now hashed among a number of partitions. */
-    public Replay withSubscriberAmong(int partitions) {
+    /** Returns a copy of a foreign-key subscription whose left row has moved to the partition of its key. */
+    public Replay withSubscriberIn(ToIntFunction<byte[]> partition) {
         var serde = new SubscriptionSerde();
         Subscription old = requireNonNull(serde.deserializer().deserialize(source.topic(), record.value()));
         byte[] value = serde.serializer()
                 .serialize(
                         source.topic(),
-                        old.moved(former ->
-                                KeyPartitioner.partition(old.primaryKey().get(), partitions)));
+                        old.moved(
+                                former -> partition.applyAsInt(old.primaryKey().get())));
         return with(new LogRecord(record.offset(), record.timestamp(), record.key(), value, record.headers()));
     }
 
