@@ -190,7 +190,7 @@ final class RecordPipeline implements TransactionParticipant {
         return Longs.min(
                 sources.hasExclusive() ? Long.MAX_VALUE : punctuations.untilWallClockMs(),
                 sources.untilDueMs(),
-                time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
+                time.untilPollMs());
     }
 
     /**

@@ -44,8 +44,8 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Confined to the task's thread. All of its state commits with the offsets.
  */
 public final class EventTime implements TableGate.Upstream {
-    /** How often a task that needs readings must {@link #poll}. */
-    public static final long POLL_INTERVAL_MS = UpstreamMonitor.INTERVAL_MS / 2;
+    /** How often a task that needs readings must {@link #poll}, unless the application is idle. */
+    static final long POLL_INTERVAL_MS = UpstreamMonitor.INTERVAL_MS / 2;
 
     static final String STREAM_TIME = "stream-time";
 
@@ -222,8 +222,12 @@ public final class EventTime implements TableGate.Upstream {
                 .allMatch(node -> node.isRepeatable(inFixedOrder.contains(node.name), hasFixedSteps));
     }
 
-    public boolean needsReadings() {
-        return needsReadings;
+    /** Returns in how many milliseconds the task must {@link #poll} again; {@link Long#MAX_VALUE} if it needs no readings. */
+    public long untilPollMs() {
+        if (!needsReadings) {
+            return Long.MAX_VALUE;
+        }
+        return monitor.isIdle() ? UpstreamMonitor.INTERVAL_MS : POLL_INTERVAL_MS;
     }
 
     /**

@@ -175,6 +175,11 @@ public final class UpstreamMonitor {
         return latest;
     }
 
+    /** Returns whether all input is committed and silent, so that only a new record can advance time. */
+    boolean isIdle() {
+        return longestIntervalMs == IDLE_INTERVAL_MS;
+    }
+
     /** Notes that a local task has work, so that the application is not idle whatever the last reading showed. */
     void noteActivity() {
         longestIntervalMs = SLOW_INTERVAL_MS;

@@ -266,6 +266,18 @@ class UpstreamMonitorTest {
         assertThat(samples).isEqualTo(perSecond);
     }
 
+    @Test
+    void task_pollsHalfAsOften_onlyWhileTheApplicationIsIdle() {
+        EventTime time = downstreamTime(new TaskTime());
+        assertThat(time.untilPollMs()).isEqualTo(50);
+
+        samplesDuring(2 * IDLE_MS);
+        assertThat(time.untilPollMs()).isEqualTo(100);
+
+        time.transactionOpened(clock.nowMs());
+        assertThat(time.untilPollMs()).isEqualTo(50);
+    }
+
     /** A suppressed result is due at 60 s, and the slower writer holds the time at 1 s. */
     @ParameterizedTest
     @CsvSource({"2000, 2000, 2", "59600, 2000, 10", "61000, 2000, 10", "2000, 61000, 10"})
