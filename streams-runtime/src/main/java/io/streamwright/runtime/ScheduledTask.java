@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import com.google.common.primitives.Longs;
 import io.streamwright.task.Task;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class ScheduledTask {
     /** How long the changes of a busy task may wait for a report, whatever {@code poll.ms} is. Beyond that it could seem to stand still. */
     private static final long MAX_REPORT_DELAY_MS = 1_000;
 
+    /** How often a task at rest is reported. Its metrics tick with the reports. */
+    private static final long REST_INTERVAL_MS = 1_000;
+
     private final Task task;
     private final TaskMeter meter;
     private final int memberSince;
@@ -39,8 +43,12 @@ final class ScheduledTask {
 
     private long recordsAtCommit;
     private long reportDueMs = Long.MIN_VALUE;
+    private long reportedMs;
     private boolean hasChanged;
     private boolean isReportedAsBusy;
+
+    /** The {@link Task#settledVersion} at the last report; empty if that reported a change, which its cached parts may have missed. */
+    private OptionalLong restVersion = OptionalLong.empty();
 
     ScheduledTask(Task task, TaskMeter meter, int memberSince, StandIn standIn) {
         this.task = task;
@@ -121,12 +129,22 @@ final class ScheduledTask {
      * Returns whether the task's status must be published now. If so, the next report is due after {@code intervalMs},
      * or sooner if the task changes. Changes of a task that stays busy wait for the interval, or until it has no uncommitted work:
      * under load, reporting every turn would take a fifth of the worker's time.
+     *
+     * <p>A task is at rest while it stays settled and sees no new progress upstream. Nobody waits for its reports then, which would be
+     * half of an idle worker's work, so most are left out.
      */
     boolean takeReportDue(long nowMs, long intervalMs) {
         boolean isBusy = task.isCommitting() || task.committableSinceMs() != Long.MAX_VALUE;
         if (nowMs < reportDueMs && (!hasChanged || (isBusy && isReportedAsBusy))) {
             return false;
         }
+        OptionalLong version = hasChanged ? OptionalLong.empty() : task.settledVersion();
+        if (version.isPresent() && version.equals(restVersion) && nowMs - reportedMs < REST_INTERVAL_MS) {
+            reportDueMs = nowMs + intervalMs;
+            return false;
+        }
+        restVersion = version;
+        reportedMs = nowMs;
         hasChanged = false;
         isReportedAsBusy = isBusy;
         reportDueMs = nowMs + (isBusy ? Math.min(intervalMs, MAX_REPORT_DELAY_MS) : intervalMs);

@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -578,6 +579,13 @@ public final class Task {
     /** Returns an immutable snapshot of the task, which other threads may read. */
     public TaskStatus status() {
         return reporter.status(new TaskReporter.RunState(phase, started, isRunning(), lastStepMs, backoffEndMs()));
+    }
+
+    /** Returns the {@link TaskStatus#progressVersion} if the task is {@link TaskStatus#settled}, at a fraction of the cost of a status. */
+    public OptionalLong settledVersion() {
+        return isRunning() && reporter.isSettled()
+                ? OptionalLong.of(intake.time().progressVersion())
+                : OptionalLong.empty();
     }
 
     public TaskReporter reporter() {

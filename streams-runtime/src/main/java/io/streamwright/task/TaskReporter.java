@@ -93,7 +93,7 @@ public final class TaskReporter {
                 transaction.counters(),
                 positions,
                 processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
-                run.isRunning() && transaction.isIdle() && pipeline.isSettled(),
+                run.isRunning() && isSettled(),
                 intake.time().progressVersion(),
                 time,
                 stage(run.phase()),
@@ -107,6 +107,10 @@ public final class TaskReporter {
                 lastRecordMs,
                 pace.slowRecordMs(),
                 workload(queues, !awaited.isEmpty() || tableWait.isPresent()));
+    }
+
+    boolean isSettled() {
+        return transaction.isIdle() && pipeline.isSettled();
     }
 
     private Workload workload(InputQueues queues, boolean holdsBack) {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param settled whether all work is committed and no input is queued
  * @param progressVersion the sequence number of the last reading of upstream tasks' event-time progress that the task has
  *     seen; {@link Long#MAX_VALUE} if it needs none
- * @param time refreshed after each commit, and otherwise about ten times a second
+ * @param time refreshed after each commit, and otherwise up to ten times a second
  * @param started whether the task has read its committed offsets and restored its stores at least once
  * @param callSentMs when the commit or abort in flight was sent; only meaningful in {@link Stage#ENDING}
  * @param backoffEndMs when the task may continue after an error; in the past if it does not wait

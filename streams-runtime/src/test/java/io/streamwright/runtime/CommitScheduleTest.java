@@ -223,6 +223,26 @@ class CommitScheduleTest {
     }
 
     @Test
+    void taskAtRest_isReportedOnceASecond_andAtOnceWhenItChanges() {
+        ScheduledTask task = tasks.get(0);
+
+        assertThat(IntStream.rangeClosed(0, 2_500).filter(timeMs -> task.takeReportDue(timeMs, 100)))
+                .containsExactly(0, 1_000, 2_000);
+        task.changed();
+        assertThat(task.takeReportDue(2_501, 100)).isTrue();
+    }
+
+    @Test
+    void taskThatLeavesItsRestUnannounced_isReportedAfterOneInterval() {
+        ScheduledTask task = tasks.get(0);
+        task.takeReportDue(0, 100);
+
+        process(0);
+
+        assertThat(task.takeReportDue(100, 100)).isTrue();
+    }
+
+    @Test
     void closedSchedule_isNotAwaited() {
         schedule.close();
 
