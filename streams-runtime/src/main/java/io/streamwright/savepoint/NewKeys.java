@@ -2,6 +2,7 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.control.Partitioning;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.KeySchema;
@@ -32,6 +33,10 @@ final class NewKeys<K> {
     private final UnaryOperator<byte[]> recordKey;
     private final KeySample sample;
     private final boolean isPlacementKnown;
+
+    /** Present if the application places the rows itself. Unlike {@code to()}, a repartition hashes a key with its window. */
+    private final Optional<Partitioning> ownPartitioning;
+
     private final Set<Bytes> checkedIds = new HashSet<>();
     private boolean isFirst = true;
 
@@ -40,6 +45,9 @@ final class NewKeys<K> {
         this.image = image;
         this.serde = image.keys(keySerde, rowOf(Bytes.EMPTY));
         this.recordKey = recordKey.orElse(key -> key);
+        this.ownPartitioning = image.description()
+                .partitioning()
+                .filter(rows -> rows.owner() == Partitioning.Owner.KEY && !image.mayHaveKeysOfProducers());
         this.sample = new KeySample(image);
         this.isPlacementKnown = partitions() == 1 || recordKey.isPresent();
     }
@@ -83,7 +91,10 @@ final class NewKeys<K> {
     }
 
     int partitionOf(byte[] key) {
-        return KeyPartitioner.partition(recordKey.apply(requireNonNull(image.recordKeyOf(rowOf(key)))), partitions());
+        byte[] hashed = ownPartitioning
+                .map(rows -> Partitioning.withoutWindow(key, rows.windowBytes()))
+                .orElseGet(() -> requireNonNull(image.recordKeyOf(rowOf(key))));
+        return KeyPartitioner.partition(recordKey.apply(hashed), partitions());
     }
 
     /** Checks, after the last key, that their partitions could be told. */
