@@ -4,6 +4,7 @@ import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.streamwright.topology.RowKind;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
  * @param sizedBy for each input of its tasks, the source topics and explicitly sized topics whose highest partition count it has
  * @param keyedBy the inputs whose records reach the store
  * @param windowBytes how many bytes at the end of a row's key are windows that the partitioner has not seen
+ * @param windowedInputs the same for the keys of those inputs in {@code keyedBy} that have such windows; empty in earlier releases
  * @param subscribers for the subscriptions of a foreign-key join, a store of the left table. For a combined topic, the store of
  *     its aggregation. Otherwise empty
  * @param laterStores for calls and delayed records, the stores that their results reach without a repartition
@@ -32,6 +34,7 @@ public record Partitioning(
         ImmutableSetMultimap<String, String> sizedBy,
         Set<String> keyedBy,
         int windowBytes,
+        Map<String, Integer> windowedInputs,
         String subscribers,
         Set<String> laterStores,
         long retentionMs,
@@ -40,6 +43,7 @@ public record Partitioning(
 
     public Partitioning {
         keyedBy = ImmutableSortedSet.copyOf(keyedBy);
+        windowedInputs = ImmutableSortedMap.copyOf(windowedInputs);
         laterStores = ImmutableSortedSet.copyOf(laterStores);
     }
 
@@ -72,6 +76,9 @@ public record Partitioning(
                 sizedBy.build(),
                 Set.copyOf(LIST.splitToList(fields.getOrDefault("keyed.by", ""))),
                 Integer.parseInt(fields.getOrDefault("unhashed.bytes", "0")),
+                Maps.transformValues(
+                        LIST.withKeyValueSeparator(':').split(fields.getOrDefault("windowed.inputs", "")),
+                        Integer::parseInt),
                 fields.getOrDefault("subscribers", ""),
                 Set.copyOf(LIST.splitToList(fields.getOrDefault("later.stores", ""))),
                 Long.parseLong(fields.getOrDefault("retention.ms", "0")),
@@ -92,6 +99,10 @@ public record Partitioning(
                         .join(Maps.transformValues(sizedBy.asMap(), sizes -> String.join(" ", sizes)))
                 + "\nkeyed.by=" + String.join(",", keyedBy) + "\nunhashed.bytes=" + windowBytes + "\nsubscribers="
                 + subscribers + "\nretention.ms=" + retentionMs + "\n"
+                + (windowedInputs.isEmpty()
+                        ? ""
+                        : "windowed.inputs="
+                                + Joiner.on(',').withKeyValueSeparator(':').join(windowedInputs) + "\n")
                 + (laterStores.isEmpty() ? "" : "later.stores=" + String.join(",", laterStores) + "\n");
     }
 
@@ -104,6 +115,7 @@ public record Partitioning(
                 sizes.build(),
                 keyedBy.stream().map(newName).collect(Collectors.toSet()),
                 windowBytes,
+                StoreRecord.withNewNames(windowedInputs, newName),
                 subscribers,
                 laterStores,
                 retentionMs,

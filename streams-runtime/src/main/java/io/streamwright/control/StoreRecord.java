@@ -134,6 +134,7 @@ public record StoreRecord(
                         ImmutableSetMultimap.of(),
                         Set.of(),
                         0,
+                        Map.of(),
                         "",
                         Set.of(),
                         0,
@@ -323,22 +324,27 @@ public record StoreRecord(
 
     /** Returns the record for a copy of the store, whose internal topics are new and may have other names. */
     public StoreRecord copied(UnaryOperator<String> newName) {
-        Map<String, Integer> newInputs = new HashMap<>();
-        inputs.forEach((input, partitions) -> newInputs.put(newName.apply(input), partitions));
+
         Set<String> newOutputs = outputs.stream().map(newName).collect(Collectors.toSet());
         return new StoreRecord(
                 shape,
                 newName.apply(topic),
                 "",
                 "",
-                newInputs,
+                withNewNames(inputs, newName),
                 sources.stream().map(newName).collect(Collectors.toSet()),
                 newOutputs,
                 serdes,
                 partitioning.map(known -> known.renamed(newName)),
-                grown,
+                withNewNames(grown, newName),
                 emitsOnClose,
                 notes,
                 isOrphaned);
+    }
+
+    static <V> Map<String, V> withNewNames(Map<String, V> byTopic, UnaryOperator<String> newName) {
+        Map<String, V> renamed = new HashMap<>();
+        byTopic.forEach((topic, value) -> renamed.put(newName.apply(topic), value));
+        return renamed;
     }
 }

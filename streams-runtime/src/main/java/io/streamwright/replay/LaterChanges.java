@@ -136,10 +136,12 @@ final class LaterChanges {
                             + " get updates from before a reset or rescale. If a reset has emptied their tables, leave those out with --since, or rename the stores afterwards to rebuild them");
         }
         String source = deadLetter.source().orElseThrow().topic();
-        if ((mayBeReset || isRestored) && placement.lacksRuleFor(source)) {
+        if ((mayBeReset || isRestored)
+                && placement.lacksRuleFor(
+                        source, deadLetter.held().map(HeldRecord::store).orElse(""))) {
             warnings.add(
                     "records of topic " + source
-                            + " are replayed in their former partitions, because a rescale has placed its rows by a rule of yours."
+                            + " are replayed in their former partitions, because a rescale has placed their rows by a rule that is not recorded."
                             + " If their keys have moved since they failed, they miss their rows: leave them out with --since, and write their input again");
         }
         if (edits.has(EditMarks.EVERYWHERE, EditMarks.Change.TESTED, deadLetter.lastEdit())) {

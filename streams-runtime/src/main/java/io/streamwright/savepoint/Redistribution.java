@@ -116,9 +116,11 @@ final class Redistribution {
         Partitioning rows = placement.partitioning();
         boolean isByHash =
                 placement.keys().grows() && Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
-        // A response has the key of the store, and not that of the record which placed its row.
+        // Responses and held records have the keys of the store, and not those that placed its rows.
         boolean hasOtherKeys = rescaling.recordKeys.containsKey(store);
-        return Sets.filter(rows.keyedBy(), topic -> isByHash && !(hasOtherKeys && RecordedKinds.hasResponses(topic)));
+        return Sets.filter(
+                rows.keyedBy(),
+                topic -> isByHash && !(hasOtherKeys && (placement.isInTransit() || RecordedKinds.hasResponses(topic))));
     }
 
     private SavedTopic move(String name, StoreRecord store, SavedTopic changelog, Path from) {

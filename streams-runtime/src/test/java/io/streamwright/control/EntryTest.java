@@ -52,6 +52,7 @@ final class EntryTest {
                 ImmutableSetMultimap.of("in", "a", "in", "b"),
                 Set.of("in"),
                 8,
+                Map.of(),
                 "left",
                 Set.of("later"),
                 9,
@@ -71,6 +72,7 @@ final class EntryTest {
                 Map.of("reads", "x,y"),
                 false);
 
+        assertThat(store.copied(topic -> "new-" + topic).grown()).containsOnlyKeys("new-in");
         assertStored(new Entry.Store("s", store), "s", """
                 shape=key-value store
                 topic=app-s-changelog

@@ -132,6 +132,7 @@ final class RandomEntries {
                 ImmutableSetMultimap.of(name(), name(), name(), name()),
                 names(),
                 count(),
+                Map.of(name(), count()),
                 name(),
                 names(),
                 number(),

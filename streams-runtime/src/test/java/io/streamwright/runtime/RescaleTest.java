@@ -308,25 +308,39 @@ final class RescaleTest {
         write("b", 2_000);
         var keys = WindowedSerdes.timeWindowedSerdeFrom(String.class, MINUTE.toMillis());
         var builder = new StreamsBuilder();
-        builder.<String, String>stream("in")
+        KTable<Windowed<String>, String> windows = builder.<String, String>stream("in")
                 .groupByKey()
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
                 .reduce(
                         (former, latest) -> latest,
                         Materialized.<String, String, WindowStore<Bytes, byte[]>>as("latest")
-                                .withCachingDisabled())
-                .toStream()
-                .to("windows", Produced.keySerde(keys));
+                                .withCachingDisabled());
+        windows.toStream().to("windows", Produced.keySerde(keys));
         builder.stream("windows", Consumed.with(keys, Serdes.String()))
                 .mapValues(this::failAtB)
                 .groupByKey()
                 .reduce(String::concat)
+                .join(windows, (text, latest) -> text)
                 .toStream((window, value) -> window.key())
                 .to("out", Produced.with(Serdes.String(), Serdes.String()));
 
         replayAfter(TO_SIX, builder.build());
 
         assertEachKeyHas("a", "ab");
+    }
+
+    @Test
+    void callsAreReplayedAfterARescaleThatConvertedTheirKeys_warns() throws InterruptedException {
+        write("b", 2_000);
+        Topology calls = topology(input -> concatenate(input.groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .mapValuesAsync(
+                        (key, value) -> CompletableFuture.completedFuture(value).thenApply(this::failAtB),
+                        Async.<String, String>as("charge"))));
+
+        assertThat(replayAfter(TO_SIX.byKey("charge-pending", key -> key), calls))
+                .anyMatch(warning -> warning.contains("former partitions"));
     }
 
     private String failAtB(String value) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.Partitioning;
@@ -46,6 +47,9 @@ final class KeyPaths {
     /** The same by store, for the keys that it gets. */
     private final Map<String, Integer> storeBytes = new HashMap<>();
 
+    /** The same by source topic. */
+    private final Map<String, Integer> topicBytes = new HashMap<>();
+
     /** By node, the stores of calls and delayed records through which its records have passed in its task. */
     private final SetMultimap<String, String> passed = HashMultimap.create();
 
@@ -80,7 +84,9 @@ final class KeyPaths {
         nodeBytes.put(node.name(), bytes);
         if (node instanceof SourceNode source && source.topics().stream().noneMatch(TopicRef::internal)) {
             // Unlike a repartition, to() leaves the window out of the hash.
-            nodeBytes.put(node.name(), WindowSuffix.readBy(source.keyDeserializer()));
+            int windowBytes = WindowSuffix.readBy(source.keyDeserializer());
+            nodeBytes.put(node.name(), windowBytes);
+            topics.get(node.name()).forEach(topic -> topicBytes.put(topic, windowBytes));
         } else if (node instanceof ProcessorNode processor) {
             new TreeSet<>(processor.stores()).forEach(store -> connect(processor, store(store), bytes));
         } else if (node instanceof SinkNode sink
@@ -130,6 +136,7 @@ final class KeyPaths {
                         .keySet()),
                 keyedBy,
                 hasWindowedKeys ? storeBytes.getOrDefault(name, 0) : 0,
+                Maps.filterValues(Maps.asMap(keyedBy, topic -> topicBytes.getOrDefault(topic, 0)), bytes -> bytes > 0),
                 firstStores.getOrDefault(responses.getOrDefault(name, ""), ""),
                 laterStores.get(name),
                 specOf(store).map(spec -> spec.retentionMs().orElse(0L)).orElse(0L),
@@ -147,6 +154,7 @@ final class KeyPaths {
                         sizesOf(Set.of(topic)),
                         Set.of(),
                         0,
+                        Map.of(),
                         data.aggregation(),
                         Set.of(),
                         0,

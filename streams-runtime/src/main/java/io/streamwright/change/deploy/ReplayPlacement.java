@@ -10,6 +10,7 @@ import io.streamwright.topology.RowKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,7 +25,10 @@ public final class ReplayPlacement {
     private final Map<String, StoreRecord> stores;
     private final Map<String, Integer> partitions;
     private final Set<String> grownTopics = new HashSet<>();
-    private final Map<String, Integer> windowBytesByTopic = new HashMap<>();
+    private final Map<String, Integer> recordedWindowBytes = new HashMap<>();
+
+    /** For responses, and for inputs that an earlier release has recorded. The least counts, since later stores may add windows. */
+    private final Map<String, Integer> leastWindowBytes = new HashMap<>();
 
     /** By the topic of a foreign-key join's subscriptions. */
     private final Map<String, StoreRecord> leftTables = new HashMap<>();
@@ -41,15 +45,17 @@ public final class ReplayPlacement {
         }
     }
 
-    /** Later stores may add windows to a topic's keys, so the shortest keys count. */
     private void noteKeys(StoreRecord store, Partitioning rows) {
-        grownTopics.addAll(Sets.intersection(rows.keyedBy(), store.grown().keySet()));
+        grownTopics.addAll(grownInputs(store));
+        recordedWindowBytes.putAll(rows.windowedInputs());
         Sets.filter(rows.keyedBy(), topic -> !RecordedKinds.hasResponses(topic))
-                .forEach(topic -> windowBytesByTopic.merge(topic, rows.windowBytes(), Math::min));
+                .forEach(topic -> leastWindowBytes.merge(topic, rows.windowBytes(), Math::min));
+
         StoreRecord left = stores.get(rows.subscribers());
         if (left != null && rows.kind() == RowKind.SUBSCRIPTIONS) {
             Sets.filter(rows.keyedBy(), RecordedKinds::hasSubscriptions).forEach(topic -> leftTables.put(topic, left));
-            responsesTo(left).forEach(topic -> windowBytesByTopic.merge(topic, windowBytesOfResults(left), Math::min));
+
+            responsesTo(left).forEach(topic -> leastWindowBytes.merge(topic, windowBytesOfResults(left), Math::min));
         }
     }
 
@@ -65,12 +71,27 @@ public final class ReplayPlacement {
                 .orElse(0);
     }
 
+    private Optional<StoreRecord> rescaledStore(String name) {
+        return Optional.ofNullable(stores.get(name))
+                .filter(store -> !grownInputs(store).isEmpty());
+    }
+
+    private static Set<String> grownInputs(StoreRecord store) {
+        return Sets.intersection(
+                store.partitioning().map(Partitioning::keyedBy).orElse(Set.of()),
+                store.grown().keySet());
+    }
+
     private static Map<String, Integer> hashedInputs(StoreRecord store) {
         return Maps.filterKeys(store.inputs(), input -> store.grown().getOrDefault(input, false));
     }
 
-    /** Returns whether a rescale has placed the rows for a topic's records by a rule that is not recorded. */
-    public boolean lacksRuleFor(String topic) {
+    /** Returns whether a rescale has placed the rows for a record by a rule that is not recorded. */
+    public boolean lacksRuleFor(String topic, String holder) {
+        Optional<StoreRecord> rescaled = rescaledStore(holder);
+        if (rescaled.isPresent()) {
+            return hashedInputs(rescaled.get()).isEmpty();
+        }
         return Stream.concat(
                         Stream.of(topic),
                         Stream.ofNullable(leftTables.get(topic)).flatMap(ReplayPlacement::responsesTo))
@@ -92,10 +113,18 @@ public final class ReplayPlacement {
 
     private Replay withKeyMoved(Replay replay) {
         String topic = replay.source().topic();
-        Integer count = partitions.get(topic);
+        Optional<StoreRecord> rescaled = rescaledStore(replay.holder());
+        // The dead letter of a held record may name any input of its task.
+        Integer count = rescaled.isPresent()
+                ? hashedInputs(rescaled.get()).values().stream()
+                        .reduce(Math::max)
+                        .orElse(null)
+                : partitions.get(topic);
         byte[] key = replay.record().key();
         StoreRecord holder = stores.get(replay.holder());
-        int windowBytes = holder == null ? windowBytesByTopic.getOrDefault(topic, 0) : windowBytesOfResults(holder);
+        int windowBytes = holder == null
+                ? recordedWindowBytes.getOrDefault(topic, leastWindowBytes.getOrDefault(topic, 0))
+                : windowBytesOfResults(holder);
         return count == null || key == null ? replay : replay.movedTo(partitionOf(key, windowBytes, count));
     }
 
