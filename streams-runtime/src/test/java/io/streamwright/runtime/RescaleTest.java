@@ -330,16 +330,14 @@ final class RescaleTest {
     }
 
     @Test
-    void callsAreReplayedAfterARescaleThatConvertedTheirKeys_warns() throws InterruptedException {
+    void delayedRecordsAreReplayedAfterARescaleThatConvertedTheirKeys_warns() throws InterruptedException {
         write("b", 2_000);
-        Topology calls = topology(input -> concatenate(input.groupByKey()
-                .reduce(String::concat)
-                .toStream()
-                .mapValuesAsync(
-                        (key, value) -> CompletableFuture.completedFuture(value).thenApply(this::failAtB),
-                        Async.<String, String>as("charge"))));
+        write("c", 200_000);
+        Topology delays = topology(input -> concatenate(
+                input.delay(Delayed.<String, String>inEventTime(MINUTE).withName("wait"))
+                        .mapValues(this::failAtB)));
 
-        assertThat(replayAfter(TO_SIX.byKey("charge-pending", key -> key), calls))
+        assertThat(replayAfter(TO_SIX.byKey("wait-timers", key -> key), delays))
                 .anyMatch(warning -> warning.contains("former partitions"));
     }
 
