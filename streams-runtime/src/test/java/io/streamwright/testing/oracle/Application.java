@@ -104,16 +104,22 @@ interface Application extends AutoCloseable {
 
     /** A rescale leaves orphaned topics as they are, so a version that returns to one is told to delete it. */
     default void deleteOrphan(MisconfiguredInternalTopicException refusal) {
+        String topic = requireOrphan(refusal, app());
+        note(topic + " is deleted");
+        app().cluster().topics().delete(topic);
+    }
+
+    /** Returns the orphaned topic that a refusal names, and throws any other refusal. */
+    default String requireOrphan(MisconfiguredInternalTopicException refusal, SimulatedApp refused) {
         String topic =
                 refusal.getMessage().replaceAll("^internal topic (\\S+) .*orphaned at a rescale, delete it.*", "$1");
-        boolean isInUse = SimulatedImage.of(app().cluster(), app().id()).deployment().stores().values().stream()
+        boolean isInUse = SimulatedImage.of(app().cluster(), refused.id()).deployment().stores().values().stream()
                 .anyMatch(store -> !store.isOrphaned()
                         && (store.topic().equals(topic) || store.inputs().containsKey(topic)));
         if (isInUse || !app().cluster().topics().names().contains(topic)) {
             throw refusal;
         }
-        note(topic + " is deleted");
-        app().cluster().topics().delete(topic);
+        return topic;
     }
 
     @Override

@@ -26,6 +26,8 @@ enum Excuse {
     UPDATE_BEFORE_A_RESET("stores (\\[.*?]) get updates from before a reset"),
     /** Counts only after a skip. Otherwise it is a symptom of an error in the engine. */
     EMPTY_GROUP("store (\\S+) subtracts a row from a group that has none"),
+    /** Counts only for windows, and for a record that has a dead letter. No other record of the workload is late. */
+    LATE_REPLAY("record dropped: window \\S+ is closed: .*; topic=(\\S+)"),
     /** A lenient start has run what a strict one refuses. */
     TOLERATED_CHANGE("tolerated, unless \\S+ \\w+ (\\S+):"),
     /** Counts only for a stream's aggregation with a generated name. Every renamed table gets this warning too. */

@@ -51,7 +51,7 @@ final class Judge {
     void hear(String message) {
         for (Excuse kind : Excuse.values()) {
             Set<String> subjects = kind.subjectsOf(message);
-            if (!subjects.isEmpty() && hasItsCause(kind)) {
+            if (!subjects.isEmpty() && hasItsCause(kind, message)) {
                 stores.hear(kind, subjects);
                 if (kind != Excuse.RENUMBERED_STORE) {
                     outputs.hear(kind, subjects);
@@ -61,9 +61,13 @@ final class Judge {
     }
 
     /** Some warnings state a condition, which the user can check. */
-    private boolean hasItsCause(Excuse kind) {
+    private boolean hasItsCause(Excuse kind, String message) {
         return switch (kind) {
             case PARTIAL_INPUT, LOST_TOMBSTONES -> !bases.isWhole();
+            case LATE_REPLAY ->
+                bugs.haveStruck()
+                        && app.committedRecords(FailingRecords.TOPIC).stream()
+                                .anyMatch(dead -> message.contains("timestamp=" + dead.timestamp() + ","));
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;

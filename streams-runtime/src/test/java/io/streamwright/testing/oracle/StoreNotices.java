@@ -95,6 +95,9 @@ final class StoreNotices {
                 && (view.isStored() || !view.operator().readsStream())) {
             return false;
         }
+        if (notice.kind == Excuse.LATE_REPLAY && view.operator() != View.Operator.WINDOWED_SUM) {
+            return false;
+        }
         return tableOf(notice).equals(view.name())
                 || (view.operator().readsStream() && notice.subject.equals(BaseTables.STREAM));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
@@ -125,6 +126,9 @@ final class Switches implements AutoCloseable {
             if (shadow.hasSameCode() && !tally.hasTaken(Action.RESCALE)) {
                 throw new Violation(Refusals.DOCUMENTED, refusal.getMessage(), refusal);
             }
+            startOver(step);
+        } catch (MisconfiguredInternalTopicException refusal) {
+            application.requireOrphan(refusal, shadow.app());
             startOver(step);
         }
         shadow.disturbances().scheduleSome(step + "-shadow", 2_000);
