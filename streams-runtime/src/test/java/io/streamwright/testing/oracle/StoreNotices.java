@@ -95,7 +95,8 @@ final class StoreNotices {
                 && (view.isStored() || !view.operator().readsStream())) {
             return false;
         }
-        if (notice.kind == Excuse.LATE_REPLAY && view.operator() != View.Operator.WINDOWED_SUM) {
+        if ((notice.kind == Excuse.LATE_REPLAY || notice.kind == Excuse.REPLAY_INTO_SESSIONS)
+                && view.operator() != View.Operator.WINDOWED_SUM) {
             return false;
         }
         return tableOf(notice).equals(view.name())
