@@ -131,6 +131,25 @@ final class FillTest {
     }
 
     @Test
+    void joinOfTwoNewViewsOfAnExistingForeignKeyJoin_writesItsRows() throws InterruptedException {
+        harness.write("others", "tea", "3", "jam", "5");
+        run(app -> to("old", prices(app)));
+
+        run(
+                app -> {
+                    KTable<String, String> prices = prices(app);
+                    to("old", prices);
+                    KTable<String, String> net = prices.mapValues(price -> price + "-", Materialized.as("net"));
+                    KTable<String, String> gross = prices.mapValues(price -> price + "+", Materialized.as("gross"));
+                    to("new", net.join(gross, String::concat, Materialized.as("both")));
+                },
+                "statestore.cache.max.bytes",
+                "0");
+
+        assertThat(table("new")).isEqualTo("{o1=3-3+, o2=3-3+, o3=5-5+}");
+    }
+
+    @Test
     void deletionOvertakesTheFillOfAnExistingJoin_reachesItsOutput() throws InterruptedException {
         harness.write("others", "tea", "3", "jam", "5");
         run(app -> to("old", prices(app)));

@@ -153,6 +153,13 @@ final class FillRouter implements Router {
         along(current.route().orElse(null), Set.of(), () -> nodes.deliver(current.node(), row));
     }
 
+    @Override
+    public Runnable withPresentRoute(Runnable work) {
+        Route presentRoute = route;
+        Set<String> presentSkipped = skipped;
+        return () -> along(presentRoute, presentSkipped, work);
+    }
+
     private void along(@Nullable Route newRoute, Set<String> newSkipped, Runnable work) {
         Route outerRoute = route;
         Set<String> outerSkipped = skipped;

@@ -511,8 +511,9 @@ public final class NodeContext extends TaskWideContext
                 task.cursor().moveTo(node);
                 node.process((Record<@Nullable Object, @Nullable Object>) record);
             };
+            Runnable routed = node.router == null ? delivery : node.router.withPresentRoute(delivery);
             for (ForwardCall call : calls) {
-                if (call.defer(position, delivery)) {
+                if (call.defer(position, routed)) {
                     return true;
                 }
             }

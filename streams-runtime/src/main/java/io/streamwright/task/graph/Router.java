@@ -12,4 +12,7 @@ public interface Router {
             String node,
             Record<@Nullable Object, @Nullable Object> record,
             Consumer<Record<@Nullable Object, @Nullable Object>> process);
+
+    /** Wraps work that a node postpones, so that its results are routed as they would be now. */
+    Runnable withPresentRoute(Runnable work);
 }
