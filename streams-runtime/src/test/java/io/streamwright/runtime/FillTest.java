@@ -39,6 +39,7 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +56,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -147,6 +149,56 @@ final class FillTest {
                 "0");
 
         assertThat(table("new")).isEqualTo("{o1=3-3+, o2=3-3+, o3=5-5+}");
+    }
+
+    @Test
+    void newViewIsJoinedWithAnExistingViewOfAForeignKeyJoin_repeatsNoneOfItsResults() throws InterruptedException {
+        harness.write("others", "tea", "3", "jam", "5");
+        run(app -> to("old", prices(app).mapValues(price -> price + "-", Materialized.as("net"))));
+        List<String> results = harness.read("old");
+
+        run(app -> {
+            KTable<String, String> prices = prices(app);
+            KTable<String, String> net = prices.mapValues(price -> price + "-", Materialized.as("net"));
+            to("old", net);
+            KTable<String, String> gross = prices.mapValues(price -> price + "+", Materialized.as("gross"));
+            to("new", net.join(gross, String::concat, Materialized.as("both")));
+        });
+
+        assertThat(table("new")).isEqualTo("{o1=3-3+, o2=3-3+, o3=5-5+}");
+        assertThat(harness.read("old")).isEqualTo(results);
+    }
+
+    @Test
+    void staleResponsePrecedesTheRowOfAFill_existingOutputGetsItsUpdate() throws InterruptedException {
+        harness.write("others", "tea", "3", "jam", "5");
+        run(app -> to("old", pricesWithSchemaId(app, 1)));
+        harness.write("others", "tea", "4");
+
+        run(
+                app -> {
+                    KTable<String, String> prices = pricesWithSchemaId(app, 2);
+                    to("old", prices);
+                    to("new", prices.mapValues(price -> price + "-", Materialized.as("net")));
+                },
+                "commit.interval.ms",
+                "300",
+                "statestore.cache.max.bytes",
+                "0");
+
+        assertThat(table("old")).isEqualTo("{o1=4, o2=4, o3=5}");
+    }
+
+    private static KTable<String, String> pricesWithSchemaId(App app, int id) {
+        Serde<String> values = Serdes.serdeFrom(
+                (topic, value) -> value == null ? null : (id + value).getBytes(StandardCharsets.UTF_8),
+                (topic, bytes) -> bytes == null ? null : new String(bytes, StandardCharsets.UTF_8).substring(1));
+        return app.orders
+                .mapValues(
+                        product -> product,
+                        Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("products")
+                                .withValueSerde(values))
+                .join(app.others, product -> product, (product, price) -> price, TableJoined.as("prices"));
     }
 
     @Test

@@ -126,7 +126,7 @@ public final class FillPlan {
                                         : tables
                                                 .behind(
                                                         feed,
-                                                        next -> next.store().isEmpty() || targets.contains(next))
+                                                        next -> next.store().isEmpty())
                                                 .stream())
                                 .filter(targets::contains))));
             }

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
+import io.streamwright.dsl.operator.foreignkey.SubscriptionResponse;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.ListedKeys;
@@ -214,8 +215,9 @@ final class FillRouter implements Router {
         }
         TableOperator table = plan.tables().ofNode(node);
         if (table == null || !way.endsAt(table)) {
-            if (readers.contains(node) && way.isQuiet()) {
-                // A muted response must not stand in for a stale one, whose row is about to subscribe again.
+            if (readers.contains(node) && (way.isQuiet() || row.value() instanceof SubscriptionResponse)) {
+                // A response for only some nodes must not stand in for a stale one, whose row is about to subscribe
+                // again.
                 along(null, Set.of(), () -> nodes.emitPending(node));
             }
             if (!way.subscribesAnew() && readers.contains(node) && row.value() instanceof Subscription) {
