@@ -123,7 +123,7 @@ final class OutputCheck {
         paths.forEach((name, path) -> {
             boolean follows = owed.kind() == Correction.Kind.NOTED
                     && Sets.union(path.stores(), path.buffers()).contains(owed.store())
-                    && (path.obstacle().isEmpty() || owed.outputs().isEmpty());
+                    && (owed.outputs().isEmpty() || (path.obstacle().isEmpty() && !isGivenUp(name, path)));
             if ((follows || owed.outputs().contains(name)) && canTakeKeys(name, path, owed.store(), owed.layout())) {
                 outputs.add(name);
             }
@@ -131,6 +131,14 @@ final class OutputCheck {
         if (!outputs.isEmpty()) {
             corrections.add(owed.withOutputs(outputs));
         }
+    }
+
+    /** Returns whether an earlier start has warned of an output as it is now. Other instances may already follow its decision. */
+    private boolean isGivenUp(String name, OutputPath path) {
+        return descriptions
+                .of(path)
+                .with(true, true)
+                .equals(before.outputs().orElse(Map.of()).get(name));
     }
 
     /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */

@@ -201,6 +201,7 @@ final class BatchOracleTest {
         "a fill follows the restore of a table whose input was compacted, 8700704",
         "rescales bring a skipped key back to a former partition, 8700766",
         "a drained task moves to an instance that has seen more silence, 8800734",
+        "a second instance checks the corrections for an output that the first has given up, 9200413",
         "a broker skips the marker at the end of a fill, 9100241",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
