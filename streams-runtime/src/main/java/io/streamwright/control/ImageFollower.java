@@ -41,6 +41,9 @@ public final class ImageFollower implements SteppedLoop {
     /** Brokers log each denied request. */
     private static final long DENIED_RETRY_MS = 300_000;
 
+    /** Far longer than the transaction of an instance may last. */
+    private static final long BLOCKED_MS = 30_000;
+
     private final DeploymentTopic topic;
     private final TopicPartition partition;
     private final BiConsumer<TopicPartition, LongConsumer> probe;
@@ -58,6 +61,8 @@ public final class ImageFollower implements SteppedLoop {
     private boolean exists;
     private long endOffset;
     private long lookupDueMs = AT_ONCE;
+    private long highWatermark;
+    private long highWatermarkAtMs;
 
     /** Acts on the images, on the follower's thread. */
     public interface Listener {
@@ -70,6 +75,9 @@ public final class ImageFollower implements SteppedLoop {
 
         /** Learns that the ACLs keep the follower from reading on. */
         void onDenied();
+
+        /** Learns that an open transaction has long been hiding entries, as when a broker has skipped its marker. */
+        default void onBlocked(DeploymentTopic topic) {}
 
         /** Learns that the futures of {@link ImageFollower#refresh} are done. */
         void onRefreshed();
@@ -95,6 +103,7 @@ public final class ImageFollower implements SteppedLoop {
         this.probe = probe;
         this.listener = listener;
         this.clock = clock;
+        this.highWatermarkAtMs = clock.monotonicMs();
         this.intervalMs = Requests.lookupIntervalMs(log.topics());
     }
 
@@ -132,6 +141,9 @@ public final class ImageFollower implements SteppedLoop {
             if (image.offset() >= endOffset) {
                 endRefreshes();
             }
+            if (exists && nowMs - highWatermarkAtMs >= BLOCKED_MS) {
+                checkIfBlocked(nowMs);
+            }
             if (exists && (image.offset() < endOffset || listener.expectsEntry(nowMs))) {
                 read();
                 return nowMs + 1;
@@ -160,6 +172,16 @@ public final class ImageFollower implements SteppedLoop {
         } else {
             image = image.withoutEntries();
             lost(clock.monotonicMs() + intervalMs);
+        }
+    }
+
+    private void checkIfBlocked(long nowMs) {
+        long earlier = highWatermark;
+        highWatermarkAtMs = nowMs;
+        highWatermark = Iterables.getOnlyElement(
+                topic.log().topics().endOffsets(Set.of(partition)).values());
+        if (image.offset() < Math.min(earlier, highWatermark)) {
+            listener.onBlocked(topic);
         }
     }
 

@@ -63,9 +63,6 @@ public final class FillEnd {
         Deployment before = writer.topic().read().deployment();
         if (before.fill().filter(entry -> entry.fill().equals(own.fill())).isPresent()) {
             writer.replace(before, before.withoutFill());
-            if (writer.topic().hasOpenTransaction()) {
-                return; // if a broker has skipped the marker, the next check opens the writer again, which repairs that
-            }
         }
         LOG.info(
                 "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",

@@ -1,6 +1,8 @@
 package io.streamwright.runtime.request;
 
 import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.ImageFollower;
 import io.streamwright.control.Requests;
@@ -135,6 +137,15 @@ public final class RequestFeed implements ImageFollower.Listener {
     @Override
     public void onDenied() {
         mayHaveReplays = true;
+    }
+
+    /** Opening the instances' transactional id repairs its last marker. Nothing else would do so until the next start. */
+    @Override
+    public void onBlocked(DeploymentTopic topic) {
+        LOG.warn(
+                "commands cannot reach this instance while a transaction stays open in topic {}. If this message repeats, see docs/operate/kafka.md#skipped-markers",
+                topic.name());
+        new DeploymentWriter(topic, clock).fence();
     }
 
     @Override
