@@ -132,6 +132,9 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
 
     /** Returns the tables that have only the keys of an input, and none from an edit. */
     public Set<String> tablesKeyedBy(String input, Map<String, StoreRecord> stores) {
+        if (stores.values().stream().anyMatch(store -> store.grown().containsKey(input))) {
+            return Set.of(); // a rescale has moved rows away from the partitions of their records
+        }
         return Sets.filter(
                 Sets.difference(
                         storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),

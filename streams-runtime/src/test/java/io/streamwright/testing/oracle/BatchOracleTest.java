@@ -203,6 +203,7 @@ final class BatchOracleTest {
         "a drained task moves to an instance that has seen more silence, 8800734",
         "a second instance checks the corrections for an output that the first has given up, 9200413",
         "a broker skips the marker at the end of a fill, 9100241",
+        "a restore follows a rescale of a compacted input with markers, 9200549",
         "a broker skips the marker of a deployment, 9200528",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
