@@ -49,24 +49,26 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     /**
-     * Writes a change that was decided before fencing. If it concerns the fill or the corrections, the record must be as it was then, since tasks
+     * Writes a change that was decided before fencing. If it or a change since concerns the fill or the corrections, the record must be as it was then, since tasks
      * may already follow another instance's decision.
      */
     public void replace(Deployment before, Deployment after) {
         commit(() -> {
-            boolean concernsTasks =
-                    !before.fill().equals(after.fill()) || !before.corrections().equals(after.corrections());
-            if (concernsTasks && (topic.hasOpenTransaction() || hasChangedSince(before))) {
+            boolean concernsTasks = differForTasks(before, after);
+            boolean mayBeStale = concernsTasks && topic.hasOpenTransaction();
+            Deployment present = topic.read().deployment();
+            if (mayBeStale
+                    || differForTasks(before, present)
+                    || (concernsTasks && !present.stores().equals(before.stores()))) {
+
                 throw new TimeoutException("another instance or a command is changing topic " + topic.name());
             }
             return before.changesTo(after);
         });
     }
 
-    private boolean hasChangedSince(Deployment before) {
-        Deployment present = topic.read().deployment();
-        return !present.stores().equals(before.stores())
-                || !present.corrections().equals(before.corrections());
+    private static boolean differForTasks(Deployment one, Deployment other) {
+        return !one.fill().equals(other.fill()) || !one.corrections().equals(other.corrections());
     }
 
     /** Ends the last transaction of an instance if it is open, so that a change is not based on an outdated record. */

@@ -99,7 +99,11 @@ final class DeploymentTopicTest {
         assertThatThrownBy(() -> writer.replace(
                         stale, stale.withCorrections(new Entry.Corrections(2, List.of(), "second", Set.of()))))
                 .isInstanceOf(TimeoutException.class);
-        writer.replace(stale, stale.withIdsFor(Set.of("a"), Set.of("a")));
+        assertThatThrownBy(() -> writer.replace(stale, stale.withIdsFor(Set.of("a"), Set.of("a"))))
+                .isInstanceOf(TimeoutException.class);
+        Deployment seen = topic.read().deployment();
+        writer.replace(seen, seen.withIdsFor(Set.of("a"), Set.of("a")));
+        writer.replace(seen, seen.withIdsFor(Set.of("a"), Set.of("a")));
         writer.fence();
 
         assertThat(topic.read().deployment().corrections()).isEqualTo(ofOther);

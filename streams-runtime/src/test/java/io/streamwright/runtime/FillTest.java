@@ -48,6 +48,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -578,6 +579,30 @@ final class FillTest {
 
         assertThat(table("new")).isEqualTo("{jam=1, oil=40, tea=2}");
         assertThat(calls.get()).isLessThan(43).isGreaterThanOrEqualTo(43 - committed);
+    }
+
+    @Test
+    void newJoinFeedsAnOutputAndANewStoreOfAStream_nextStartContinuesItsFill() throws InterruptedException {
+        run(app -> {});
+        var fails = new AtomicBoolean(true);
+        Views views = app -> {
+            KStream<String, String> joined = app.orders
+                    .leftJoin(app.others, (order, other) -> {
+                        checkState(!fails.get(), "interrupted");
+                        return order;
+                    })
+                    .toStream();
+            joined.to("new");
+            joined.groupByKey().count(Materialized.as("updates"));
+        };
+        try (StreamsApp app = start(views)) {
+            assertThat(AppHarness.awaitFailure(app)).hasRootCauseMessage("interrupted");
+        }
+        fails.set(false);
+
+        run(views);
+
+        assertThat(table("new")).isEqualTo("{o1=tea, o2=tea, o3=jam}");
     }
 
     @Test

@@ -79,9 +79,14 @@ record FillCheck(
         if (unfinished.isPresent()
                 && offsets().canContinue(unfinished.get(), topology)
                 && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)) {
-            // Its stores were judged when it began.
+            // Its targets were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
-            Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, unreported).targets);
+            Set<String> present = topology.tables().all().stream()
+                    .map(new FillPlan(topology, Fill.NONE)::nameOf)
+                    .collect(Collectors.toSet());
+            Fill next = former.withOutputsOf(Sets.union(
+                    Sets.intersection(former.targets(), present),
+                    new FillChoice(topology, changes, former, unreported).targets));
             return next.equals(former) ? unfinished : Optional.of(offsets().begin(next, topology, layout));
         }
         var choice = new FillChoice(topology, changes, former, report);

@@ -135,10 +135,11 @@ final class OutputCheck {
 
     /** Returns whether an earlier start has warned of an output as it is now. Other instances may already follow its decision. */
     private boolean isGivenUp(String name, OutputPath path) {
-        return descriptions
-                .of(path)
-                .with(true, true)
-                .equals(before.outputs().orElse(Map.of()).get(name));
+        return fill.id() == Fill.NONE.id()
+                && descriptions
+                        .of(path)
+                        .with(true, true)
+                        .equals(before.outputs().orElse(Map.of()).get(name));
     }
 
     /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */
