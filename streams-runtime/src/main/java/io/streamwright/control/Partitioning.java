@@ -9,6 +9,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.streamwright.topology.RowKind;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +60,20 @@ public record Partitioning(
 
     public static byte[] withoutWindow(byte[] key, int windowBytes) {
         return windowBytes == 0 ? key : Arrays.copyOf(key, Math.max(0, key.length - windowBytes));
+    }
+
+    /**
+     * Returns how many bytes at the end of an input's keys are windows that the partitioner has not seen; 0 if its keys reach no store.
+     * Earlier releases have recorded only the keys of the stores. The shortest of those count, since later stores may add windows.
+     */
+    public static int windowBytesOf(String input, Collection<StoreRecord> stores) {
+        return stores.stream()
+                .filter(store -> !store.isOrphaned())
+                .flatMap(store -> store.partitioning().stream())
+                .filter(rows -> rows.keyedBy.contains(input))
+                .mapToInt(rows -> rows.windowedInputs.getOrDefault(input, rows.windowBytes))
+                .min()
+                .orElse(0);
     }
 
     static Optional<Partitioning> parse(Map<String, String> fields) {

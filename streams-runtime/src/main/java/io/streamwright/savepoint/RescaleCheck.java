@@ -123,6 +123,8 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
         Set<TopicPartition> partitions = target.partitionsOf(Set.of(input.name()));
         Map<TopicPartition, Long> ends = topics.endOffsets(partitions);
         Rescaling.Partitioner partitioner = rescaling.partitionerOf(Set.of(input.name()));
+        int windowBytes =
+                Partitioning.windowBytesOf(input.name(), manifest.deployment().values());
         return partitions.stream()
                 .sorted(Comparator.comparingInt(TopicPartition::partition))
                 .filter(partition -> !CommittedScan.scan(
@@ -132,7 +134,9 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
                         requireNonNull(ends.get(partition)),
                         record -> hasGrown
                                 && (record.key() == null
-                                        || partitioner.partition(record.key(), count) == partition.partition())))
+                                        || partitioner.partition(
+                                                        Partitioning.withoutWindow(record.key(), windowBytes), count)
+                                                == partition.partition())))
                 .findFirst();
     }
 

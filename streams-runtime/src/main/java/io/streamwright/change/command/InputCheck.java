@@ -233,6 +233,8 @@ public final class InputCheck {
     private boolean hasMisplacedRecord(GrownInput grown, Map<TopicPartition, Long> starts) {
         Map<TopicPartition, Long> ends =
                 application.log().topics().stableOffsets(application.partitionsOf(Set.of(grown.topic())));
+        int windowBytes = Partitioning.windowBytesOf(
+                grown.topic(), inventory.deployment().stores().values());
         return IntStream.range(0, grown.endOffsets().size())
                 .mapToObj(number -> new TopicPartition(grown.topic(), number))
                 .anyMatch(partition -> hasRecord(
@@ -240,7 +242,9 @@ public final class InputCheck {
                         starts.getOrDefault(partition, Long.MAX_VALUE),
                         Math.min(grown.endOffsets().get(partition.partition()), ends.getOrDefault(partition, 0L)),
                         record -> record.key() != null
-                                && KeyPartitioner.partition(record.key(), ends.size()) != partition.partition()));
+                                && KeyPartitioner.partition(
+                                                Partitioning.withoutWindow(record.key(), windowBytes), ends.size())
+                                        != partition.partition()));
     }
 
     private boolean hasRecord(TopicPartition partition, long startOffset, long endOffset, Predicate<LogRecord> wanted) {

@@ -16,6 +16,7 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
@@ -33,6 +34,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
+import io.streamwright.topology.WindowSuffix;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -342,15 +344,21 @@ public final class ShadowStart {
     }
 
     private boolean hasMovedKey(TopicPartition input, long startOffset, long endOffset, int partitions) {
+        int windowBytes = topology.sources().stream()
+                .filter(source -> source.names(input.topic(), names.id()) || source.matches(input.topic()))
+                .mapToInt(source -> WindowSuffix.readBy(source.keyDeserializer()))
+                .max()
+                .orElse(0);
         Set<Bytes> inPlace = new HashSet<>();
         boolean hasReadAll = CommittedScan.scan(log, input, startOffset, endOffset, record -> {
             if (record.offset() >= endOffset || record.key() == null) {
                 return true;
             }
-            if (KeyPartitioner.partition(record.key(), partitions) != input.partition()) {
+            byte[] key = Partitioning.withoutWindow(record.key(), windowBytes);
+            if (KeyPartitioner.partition(key, partitions) != input.partition()) {
                 return false;
             }
-            inPlace.add(Bytes.wrap(record.key()));
+            inPlace.add(Bytes.wrap(key));
             return inPlace.size() < CONCLUSIVE_KEYS;
         });
         return !hasReadAll && inPlace.size() < CONCLUSIVE_KEYS;
