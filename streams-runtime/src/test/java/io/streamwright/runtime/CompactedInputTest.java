@@ -82,6 +82,8 @@ final class CompactedInputTest {
     /** The offsets of the input that readers no longer get. */
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
+    private final ManualClock clock = new ManualClock();
+
     private final LogProvider likeKafka =
             Proxies.<LogProvider, LogClient>mapping(LogProvider.class, Logs.installed(), "open", this::cleaned);
 
@@ -385,6 +387,22 @@ final class CompactedInputTest {
         assertThat(warningsAtGap(log, ageMs)).hasSize(warnings);
     }
 
+    /** The cleaner compares its lag with the records' timestamps, which are 0 here. A backfill can be compacted at once. */
+    @ParameterizedTest
+    @CsvSource({"false,1000,1", "false,999,0", "true,1000,0"})
+    void readerIsWithinTheCompactionLag_warnsOfAGapAmongOldRecordsWithoutMarkers(
+            boolean hasMarkers, long nowMs, int warnings) {
+        topology = sumOfStream();
+        harness.log()
+                .topics()
+                .alterConfig("in", Map.of("min.compaction.lag.ms", "1000", "delete.retention.ms", "60000"), Set.of());
+        clock.setMs(nowMs);
+        LogClient log = changing(
+                harness.log(), "stableOffsets|endOffsets", (partition, end) -> hasMarkers ? end : (Long) end - 1);
+
+        assertThat(warningsAtGap(log, 1)).hasSize(warnings);
+    }
+
     @Test
     void compactionWasSwitchedOff_commandsDoubtGapsThatNoMarkerExplains() {
         harness.log().topics().alterConfig("in", Map.of("cleanup.policy", "delete"), Set.of());
@@ -530,7 +548,7 @@ final class CompactedInputTest {
                 layout,
                 "app",
                 new DeploymentTopic(harness.log(), "app").read().deployment().stores());
-        return new InputWatch(() -> readers, log, new ManualClock(), background, loss -> {});
+        return new InputWatch(() -> readers, log, clock, background, loss -> {});
     }
 
     private static int formatOf(Savepoint savepoint) throws IOException {

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class InputLookups {
     private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
 
     private final LogClient log;
+    private final Clock clock;
     private final Map<TopicPartition, Long> startOffsets;
     private final Map<TopicPartition, Long> stableOffsets;
     private final Supplier<Map<TopicPartition, Long>> compactedOffsets;
@@ -28,9 +30,10 @@ final class InputLookups {
     private final Map<String, Optional<Map<String, String>>> settings = new HashMap<>();
 
     /** Looks up the bounds at once, and the rest on demand. */
-    InputLookups(LogClient log, Set<TopicPartition> partitions) {
+    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions) {
         LogTopics topics = log.topics();
         this.log = log;
+        this.clock = clock;
         this.startOffsets = topics.startOffsets(partitions);
         this.stableOffsets = topics.stableOffsets(partitions);
         this.compactedOffsets = Suppliers.memoize(() -> topics.compactedOffsets(partitions));
@@ -46,6 +49,10 @@ final class InputLookups {
 
     LogClient log() {
         return log;
+    }
+
+    long nowMs() {
+        return clock.nowMs();
     }
 
     long startOffset(TopicPartition partition) {

@@ -203,8 +203,8 @@ public final class InputWatch implements GapChecks {
         pending.putAll(inCheck);
         due.forEach(waiting::remove);
         try {
-            var lookups =
-                    new InputLookups(log, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()));
+            var lookups = new InputLookups(
+                    log, clock, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()));
             liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
             inCheck.forEach((reader, gap) -> {
                 List<InputLoss> losses = present.lossesAt(gap, lookups);

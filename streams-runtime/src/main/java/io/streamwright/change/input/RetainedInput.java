@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.loop.Clock;
 import io.streamwright.task.input.OffsetGap;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -87,7 +88,7 @@ public final class RetainedInput {
         if (offsets.isEmpty()) {
             return List.of();
         }
-        var lookups = new InputLookups(log, offsets.keySet());
+        var lookups = new InputLookups(log, Clock.system(), offsets.keySet());
         return offsets.keySet().stream()
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
                 .map(each -> new RetainedInput(lookups, each, requireNonNull(offsets.get(each))))
@@ -254,12 +255,24 @@ public final class RetainedInput {
         if (reportedCleanOffset().isPresent()) {
             return true;
         }
-        if (gap.ageMs() < durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
-                || !(mayBeCompacted() || isOverdue(gap))) {
+        if (!(mayBeCompacted() || isOverdue(gap))) {
             return false;
         }
-        boolean isAmongMarkers = gap.hasMarkers() || hasTransactions();
-        return !isAmongMarkers || (isCleanerKnown() && (isOverdue(gap) || hasWideGap(gap.offset())));
+        long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
+        if (gap.hasMarkers() || hasTransactions()) {
+            return isCleanerKnown() && gap.ageMs() >= lagMs && (isOverdue(gap) || hasWideGap(gap.offset()));
+        }
+        return gap.ageMs() >= lagMs || isNextRecordAsOldAs(lagMs);
+    }
+
+    /** The cleaner compares its lag with the records' timestamps. So it can pass a backfill at once, however close its reader is. */
+    private boolean isNextRecordAsOldAs(long ageMs) {
+        var timestamp = new AtomicLong(Long.MAX_VALUE);
+        scan(offset, endOffset, record -> {
+            timestamp.set(record.timestamp());
+            return false;
+        });
+        return timestamp.get() <= lookups.nowMs() - ageMs;
     }
 
     private boolean isOverdue(OffsetGap gap) {
