@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 
 /**
@@ -38,6 +39,14 @@ public interface LogClient extends AutoCloseable {
 
     /** Hints that bounded readers with these options may read a topic later, so that a log can connect beforehand. Does not block. */
     default void prepareReader(ReaderOptions options, String topic) {}
+
+    /**
+     * Returns whether compaction is found to have removed something from a range of existing offsets. The search has a limit, so false
+     * proves nothing. A log that reports {@link LogTopics#compactedOffsets} need not search.
+     */
+    default boolean findsRemovedOffsets(TopicPartition partition, long startOffset, long endOffset) {
+        return false;
+    }
 
     /** Returns whether brokers have recently held back records from this client's readers because of a quota. */
     default boolean isThrottled() {

@@ -250,6 +250,7 @@ public final class RetainedInput {
     /**
      * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
      * among markers, it takes a topic that is known to be compacted, and an overdue reader or a gap that is wider than a marker.
+     * Otherwise it takes proof from the log.
      */
     private boolean isCleanerSuspected(OffsetGap gap) {
         if (reportedCleanOffset().isPresent()) {
@@ -260,9 +261,14 @@ public final class RetainedInput {
         }
         long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
         if (gap.hasMarkers() || hasTransactions()) {
-            return isCleanerKnown() && gap.ageMs() >= lagMs && (isOverdue(gap) || hasWideGap(gap.offset()));
+            return (isCleanerKnown() && gap.ageMs() >= lagMs && (isOverdue(gap) || hasWideGap(gap.offset())))
+                    || hasRemovedOffsets();
         }
         return gap.ageMs() >= lagMs || isNextRecordAsOldAs(lagMs);
+    }
+
+    private boolean hasRemovedOffsets() {
+        return lookups.log().findsRemovedOffsets(partition, Math.max(offset, startOffset), endOffset);
     }
 
     /** The cleaner compares its lag with the records' timestamps. So it can pass a backfill at once, however close its reader is. */
