@@ -135,6 +135,18 @@ final class ReplayAfterChangeTest {
         assertThat(run(both)).containsEntry("old", "111").containsEntry("new", "111");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"adder", "selector"})
+    void totalBehindAJoinOfTwoViewsIsRebuilt_replayOmitsIt(String step) throws InterruptedException {
+        skip(step, totalsBesideAJoin("joined"), "a", "1", "c", "100");
+        Topology rebuilt = totalsBesideAJoin("renamed");
+        assertThat(run(rebuilt)).containsEntry("plain", "1").containsEntry("renamed", "101");
+
+        assertThat(replay()).isPositive();
+
+        assertThat(run(rebuilt)).containsEntry("plain", "101").containsEntry("renamed", "101");
+    }
+
     @Test
     void updateCannotBeReplayed_commandNamesItsStoresUntilTheyAreRebuilt() throws InterruptedException {
         skip("mapper", totals("mapped", "total"), "c", "100");
@@ -421,8 +433,22 @@ final class ReplayAfterChangeTest {
                 .mapValues(value -> checked("mapper", value), Materialized.as(mapping))
                 .filter((key, value) -> !checked("filter", value).isEmpty());
         rows.toStream().to("out");
+        addTotals(rows, "all", stores);
+        return builder.build(settings);
+    }
+
+    /** The join has no store, which would absorb a repeated update. */
+    private Topology totalsBesideAJoin(String totalOfJoin) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> rows = builder.table("in", Materialized.as("rows"));
+        addTotals(rows, "all", "plain");
+        addTotals(rows.join(rows.mapValues(value -> value), (left, right) -> left), "pairs", totalOfJoin);
+        return builder.build(settings);
+    }
+
+    private void addTotals(KTable<String, String> rows, String group, String... stores) {
         KGroupedTable<String, String> all =
-                rows.groupBy((key, value) -> KeyValue.pair("all", checked("selector", value)), Grouped.as("all"));
+                rows.groupBy((key, value) -> KeyValue.pair("all", checked("selector", value)), Grouped.as(group));
         for (String store : stores) {
             all.aggregate(
                             () -> "0",
@@ -432,7 +458,6 @@ final class ReplayAfterChangeTest {
                     .toStream((key, sum) -> store)
                     .to("out");
         }
-        return builder.build(settings);
     }
 
     private static String sum(String one, String other) {
