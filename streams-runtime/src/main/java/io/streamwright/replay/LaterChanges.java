@@ -138,7 +138,9 @@ final class LaterChanges {
         String source = deadLetter.source().orElseThrow().topic();
         if ((mayBeReset || isRestored)
                 && placement.lacksRuleFor(
-                        source, deadLetter.held().map(HeldRecord::store).orElse(""))) {
+                        source,
+                        deadLetter.sourceOffset(),
+                        deadLetter.held().map(HeldRecord::store).orElse(""))) {
             warnings.add(
                     "records of topic " + source
                             + " are replayed in their former partitions, because a rescale has placed their rows by a rule that is not recorded."

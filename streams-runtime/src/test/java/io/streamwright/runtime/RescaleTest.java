@@ -341,6 +341,34 @@ final class RescaleTest {
                 .anyMatch(warning -> warning.contains("former partitions"));
     }
 
+    /** The dead letter of a delayed record names the first input of its task, which is "other" here. */
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"in", "other"})
+    void oneOfTwoInputsIsRescaled_replayedDelayedRecordsMeetTheirState(String grown) throws InterruptedException {
+        harness.createTopic("other", 4);
+        write("a", 1_000);
+        write("b", 2_000);
+        write("c", 200_000);
+        harness.write(
+                "other",
+                KEYS.stream()
+                        .map(key -> new ProducerRecord<>("other", null, 200_000L, key, "x"))
+                        .toList());
+        var builder = new StreamsBuilder();
+        KStream<String, String> others = builder.stream("other");
+        KStream<String, String> input = builder.stream("in");
+        others.groupByKey().count(Materialized.as("counts"));
+        others.merge(input).foreach((key, value) -> {});
+        concatenate(input.delay(Delayed.<String, String>inEventTime(MINUTE).withName("wait"))
+                .mapValues(this::failAtB));
+
+        List<String> warnings = replayAfter(TO_SIX.onlyTopics(Set.of(grown)), builder.build());
+
+        assertEachKeyHas("a", "ab");
+        assertThat(warnings).noneMatch(warning -> warning.contains("former partitions"));
+    }
+
     private String failAtB(String value) {
         checkState(!(hasBug && value.equals("b")));
         return value;

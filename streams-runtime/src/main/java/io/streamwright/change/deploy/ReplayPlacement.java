@@ -7,8 +7,10 @@ import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.topology.RowKind;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +20,9 @@ import java.util.stream.Stream;
  * Sends replayed records to the tasks to which rescales have moved their keys with the default partitioner.
  *
  * <p><b>Rule: a key is hashed as that of the row which its record is for</b>, so without the windows that the partitioner has not seen.
+ *
+ * <p><b>Rule: a record with an offset follows its own input, and any other follows the largest input that reaches its holder</b>, as the
+ * holder's rows do. The dead letter of such a record names an arbitrary input of its task.
  *
  * <p>Immutable.
  */
@@ -71,11 +76,6 @@ public final class ReplayPlacement {
                 .orElse(0);
     }
 
-    private Optional<StoreRecord> rescaledStore(String name) {
-        return Optional.ofNullable(stores.get(name))
-                .filter(store -> !grownInputs(store).isEmpty());
-    }
-
     private static Set<String> grownInputs(StoreRecord store) {
         return Sets.intersection(
                 store.partitioning().map(Partitioning::keyedBy).orElse(Set.of()),
@@ -86,16 +86,42 @@ public final class ReplayPlacement {
         return Maps.filterKeys(store.inputs(), input -> store.grown().getOrDefault(input, false));
     }
 
-    /** Returns whether a rescale has placed the rows for a record by a rule that is not recorded. */
-    public boolean lacksRuleFor(String topic, String holder) {
-        Optional<StoreRecord> rescaled = rescaledStore(holder);
-        if (rescaled.isPresent()) {
-            return hashedInputs(rescaled.get()).isEmpty();
+    /**
+     * Returns whether a rescale has placed the rows for a record by a rule that is not recorded.
+     *
+     * @param offset negative if the record has none
+     */
+    public boolean lacksRuleFor(String topic, long offset, String holder) {
+        List<String> inputs = placingInputs(topic, offset, holder);
+        return (inputs.stream().anyMatch(grownTopics::contains)
+                        && inputs.stream()
+                                .allMatch(input -> hashedCount(input, holder).isEmpty()))
+                || (holder.isEmpty()
+                        && Stream.ofNullable(leftTables.get(topic))
+                                .flatMap(ReplayPlacement::responsesTo)
+                                .anyMatch(each -> grownTopics.contains(each) && !partitions.containsKey(each)));
+    }
+
+    /** Returns the inputs whose partitions a record follows. They have the same number of partitions. */
+    private List<String> placingInputs(String topic, long offset, String holder) {
+        StoreRecord store = stores.get(holder);
+        if (store == null) {
+            return List.of(topic);
         }
-        return Stream.concat(
-                        Stream.of(topic),
-                        Stream.ofNullable(leftTables.get(topic)).flatMap(ReplayPlacement::responsesTo))
-                .anyMatch(each -> grownTopics.contains(each) && !partitions.containsKey(each));
+        Set<String> keyedBy = store.partitioning().map(Partitioning::keyedBy).orElse(Set.of());
+        Map<String, Integer> counts = Maps.filterKeys(store.inputs(), keyedBy::contains);
+        return counts.isEmpty() || (offset >= 0 && counts.containsKey(topic))
+                ? List.of(topic)
+                : List.copyOf(Maps.filterValues(counts, Collections.max(counts.values())::equals)
+                        .keySet());
+    }
+
+    /** Returns the partition count of an input whose keys have moved by their hash. A holder's own record of that takes precedence. */
+    private Optional<Integer> hashedCount(String input, String holder) {
+        StoreRecord store = stores.get(holder);
+        Map<String, Integer> counts =
+                store != null && grownInputs(store).contains(input) ? hashedInputs(store) : partitions;
+        return Optional.ofNullable(counts.get(input));
     }
 
     public Replay place(Replay replay) {
@@ -113,19 +139,21 @@ public final class ReplayPlacement {
 
     private Replay withKeyMoved(Replay replay) {
         String topic = replay.source().topic();
-        Optional<StoreRecord> rescaled = rescaledStore(replay.holder());
-        // The dead letter of a held record may name any input of its task.
-        Integer count = rescaled.isPresent()
-                ? hashedInputs(rescaled.get()).values().stream()
-                        .reduce(Math::max)
-                        .orElse(null)
-                : partitions.get(topic);
         byte[] key = replay.record().key();
         StoreRecord holder = stores.get(replay.holder());
         int windowBytes = holder == null
                 ? recordedWindowBytes.getOrDefault(topic, leastWindowBytes.getOrDefault(topic, 0))
                 : windowBytesOfResults(holder);
-        return count == null || key == null ? replay : replay.movedTo(partitionOf(key, windowBytes, count));
+        for (String input : placingInputs(topic, replay.record().offset(), replay.holder())) {
+            Optional<Integer> count = hashedCount(input, replay.holder());
+            if (key != null && count.isPresent()) {
+                int target = partitionOf(key, windowBytes, count.get());
+                // A task finds its replays by its inputs, and the named one may not reach that task.
+                boolean hasTarget = holder == null || target < holder.inputs().getOrDefault(topic, 0);
+                return (hasTarget ? replay : replay.from(input)).movedTo(target);
+            }
+        }
+        return replay;
     }
 
     private static int partitionOf(byte[] key, int windowBytes, int count) {

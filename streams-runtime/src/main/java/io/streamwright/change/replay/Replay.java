@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  * A skipped record that waits for its task.
  *
  * @param id is derived from its dead letter
- * @param source the partition that it was read from
+ * @param source the partition that it was read from; any input of its task if the record has no offset
  * @param target the number of the partition that has its key now, which differs after a rescale
  * @param record has its original offset
  * @param holder the store from which it had been taken when it failed; empty for an input record
@@ -41,6 +41,12 @@ public record Replay(
     /** Returns the input of the task that takes it. */
     public TopicPartition input() {
         return new TopicPartition(source.topic(), target);
+    }
+
+    /** Returns a copy that names another input of its task. */
+    public Replay from(String topic) {
+        var input = new TopicPartition(topic, source.partition());
+        return new Replay(id, input, target, record, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
     public Replay movedTo(int partition) {
