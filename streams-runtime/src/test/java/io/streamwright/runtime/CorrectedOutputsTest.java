@@ -17,6 +17,7 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -448,6 +450,59 @@ final class CorrectedOutputsTest {
 
         app.interruptWhen(() -> !recorded.get().corrections().equals(first) || app.elapsedMs() > 60_000);
         assertThat(recorded.get().corrections()).isEqualTo(Entry.Corrections.NONE);
+    }
+
+    @Test
+    void fillOfAnotherStoreFollowsTheWarning_givenUpOutputKeepsItsRows() {
+        giveUpOutputWhileCorrectionsAreOwed();
+
+        run((orders, others) -> {
+            joinedWithEvents("mapped", "second").add(orders, others);
+            others.mapValues(product -> product, Materialized.as("unrelated"));
+        });
+
+        assertThat(table()).hasToString("{o1=1, o2=1}");
+    }
+
+    @Test
+    void fillOfItsOwnStoreFollowsTheWarning_givenUpOutputGetsTheKeysOfTheRestore() {
+        giveUpOutputWhileCorrectionsAreOwed();
+        write("orders", "o2=");
+        write("others", "o1=1");
+
+        run(joinedWithEvents("renamed", "second"));
+
+        assertExactly("{o1=1}");
+    }
+
+    /** Leaves the key o2 of a restore owed to "copy", but not to "out", whose join has a store that starts empty. */
+    private void giveUpOutputWhileCorrectionsAreOwed() {
+        app.createTopic("copy", 1);
+        write("others", "o1=1", "o2=1");
+        run(joinedWithEvents("mapped", "first"), "o1=1");
+        Savepoint backup = save();
+        run(joinedWithEvents("mapped", "first"), "o2=2");
+        restore(backup);
+        Supplier<Set<String>> owed = () -> SimulatedImage.of(app.cluster(), "app")
+                .deployment()
+                .corrections()
+                .outputs();
+        note(Warnings.of(DeploymentReport.class, () -> app.deploy(build(joinedWithEvents("mapped", "second")))));
+        app.interruptWhen(() -> !owed.get().isEmpty());
+        app.stop(true);
+        assertThat(owed.get()).containsExactly("copy");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        warnings.clear();
+    }
+
+    private static View joinedWithEvents(String mapping, String events) {
+        return (orders, others) -> {
+            KTable<String, Long> counts = orders.mapValues(product -> product, Materialized.as(mapping))
+                    .groupBy(KeyValue::pair, Grouped.as("by-order"))
+                    .count(Materialized.as("counts"));
+            counts.toStream().to("copy");
+            to(counts.join(others.toStream().groupByKey().count(Materialized.as(events)), (count, any) -> count));
+        };
     }
 
     @Test

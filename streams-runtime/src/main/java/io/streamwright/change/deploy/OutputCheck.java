@@ -133,9 +133,14 @@ final class OutputCheck {
         }
     }
 
-    /** Returns whether an earlier start has warned of an output as it is now. Other instances may already follow its decision. */
+    /**
+     * Returns whether an earlier start has warned of an output as it is now. That decision stands until a new fill gives the output's
+     * table all rows: other instances may already follow it, and a store that had started empty still lacks its rows.
+     */
     private boolean isGivenUp(String name, OutputPath path) {
-        return fill.id() == Fill.NONE.id()
+        boolean isRenewed =
+                fill.id() != Fill.NONE.id() && (isFilled(path) || !Collections.disjoint(path.stores(), fill.quiet()));
+        return !isRenewed
                 && descriptions
                         .of(path)
                         .with(true, true)
