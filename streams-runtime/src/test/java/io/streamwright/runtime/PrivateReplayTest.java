@@ -20,13 +20,17 @@ import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.Logs;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.replay.DeadLetter.Status;
@@ -195,6 +199,42 @@ final class PrivateReplayTest {
 
         assertThat(run()).isEqualTo(Map.of("event", "bad"));
         assertThat(statuses()).containsExactly(Status.SUPERSEDED);
+    }
+
+    @Test
+    void processorHoldsRowsUntilTheCommit_onlyTheSupersededOneStaysOutOfItsTable() throws InterruptedException {
+        KStream<String, String> rows =
+                builder.stream("rows", Consumed.with(Serdes.String(), picky)).processValues(UntilCommit::new);
+        rows.toTable(Materialized.with(Serdes.String(), Serdes.String()))
+                .toStream()
+                .to("out");
+        rows.selectKey((key, value) -> key + " was " + value).to("out", Produced.valueSerde(Serdes.String()));
+        harness.write("rows", "bob", "bad", "ann", "bad", "cat", "bad", "ann", "new");
+        run();
+
+        assertThat(fixAndReplay()).isEqualTo(3);
+
+        assertThat(run())
+                .containsEntry("ann", "new")
+                .containsEntry("bob", "bad")
+                .containsEntry("cat", "bad")
+                .containsKey("ann was bad");
+    }
+
+    private static final class UntilCommit extends ContextualFixedKeyProcessor<String, String, String>
+            implements EmitOnCommit {
+        private final List<FixedKeyRecord<String, String>> held = new ArrayList<>();
+
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            held.add(record);
+        }
+
+        @Override
+        public void emitPending() {
+            held.forEach(context()::forward);
+            held.clear();
+        }
     }
 
     @Test

@@ -46,11 +46,17 @@ final class RowPaths {
      * The way from a node to such tables.
      *
      * @param gates the nodes of the task that must not get an outdated row; empty if there is no such table
+     * @param userCode the user's processors before the gates, which may hold a record until the commit
      * @param isOrdered whether the tables get their keys, and the order of their rows, from the node's partition alone
      * @param hasOtherUses whether the record also has effects that do not pass a gate
      * @param stores the stores in which it replaces a row, each with whether the table is derived from another
      */
-    record Path(Set<String> gates, boolean isOrdered, boolean hasOtherUses, Map<String, Boolean> stores) {}
+    record Path(
+            Set<String> gates,
+            Set<String> userCode,
+            boolean isOrdered,
+            boolean hasOtherUses,
+            Map<String, Boolean> stores) {}
 
     RowPaths(Blueprint topology) {
         this.topology = topology;
@@ -108,16 +114,22 @@ final class RowPaths {
 
     Path from(String start) {
         Set<String> gates = new HashSet<>();
+        Set<String> userCode = new HashSet<>();
         boolean hasOtherUses = false;
         for (String name : behind(start, next -> isGate(next) || isTable(next) || node(next) instanceof SinkNode)) {
             if (isGate(name)) {
                 gates.add(name);
             } else {
-                hasOtherUses |= keepersBehind(name).isEmpty() || !storesOf(name).isEmpty();
+                boolean leadsToTable = !keepersBehind(name).isEmpty();
+                hasOtherUses |= !leadsToTable || !storesOf(name).isEmpty();
+                if (leadsToTable && isOfUser(name)) {
+                    userCode.add(name);
+                }
             }
         }
         return new Path(
                 gates,
+                userCode,
                 keepersBehind(start).stream().allMatch(keeper -> isOnlyInput(start, keeper)),
                 hasOtherUses,
                 rowStoresBehind(start));

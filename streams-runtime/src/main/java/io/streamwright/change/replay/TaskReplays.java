@@ -213,7 +213,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         } else if (outcome == ReplayState.APPLIED) {
             unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
-            unit = apply(replay, input.node(), path.gates());
+            unit = applyOutsideTables(replay, input.node(), path);
         }
         if (unit != Unit.LEFT_OUT) {
             skips.reportReplayed(startOf(replay), replay);
@@ -325,6 +325,14 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         return isOvertaken.getOrDefault(keyOf(replay.input(), replay.record()), false)
                 ? ReplayState.SUPERSEDED
                 : objections.join().getOrDefault(replay.id(), ReplayState.APPLIED);
+    }
+
+    /** A processor may hold the record until the commit. So it emits other records first, and this one while the gates are shut. */
+    private Unit applyOutsideTables(Replay replay, InputSource source, RowPaths.Path path) {
+        nodes.emitHeldBy(path.userCode());
+        Unit unit = apply(replay, source, path.gates());
+        nodes.without(path.gates(), () -> nodes.emitHeldBy(path.userCode()));
+        return unit;
     }
 
     private Unit apply(Replay replay, InputSource source, Set<String> excluded) {

@@ -78,7 +78,10 @@ public final class NodeCalls {
         faults.assessSkipsWith(impact);
     }
 
-    /** Runs {@code work}, during which no record reaches the named nodes. */
+    /**
+     * Runs {@code work}, during which no record reaches the named nodes. That covers the results that a join postpones, which leave
+     * before {@code work} ends, but not those that wait for a commit or a timer.
+     */
     public void without(Set<String> excluded, Runnable work) {
         TableWrites.without(nodes.values(), excluded, work);
     }
@@ -115,6 +118,12 @@ public final class NodeCalls {
     public void emitPending(String node) {
         node(node).emitPending();
         task.cursor().moveTo(node(node));
+    }
+
+    /** Lets some nodes emit what they hold for the commit, parents first. Call it outside of any processor. */
+    public void emitHeldBy(Set<String> holders) {
+        task.cursor().enterWithoutRecord(task.workTimeMs());
+        nodes.values().stream().filter(node -> holders.contains(node.name())).forEach(GraphNode::emitPending);
     }
 
     /** Sends all records through a router from now on; null ends that. */
