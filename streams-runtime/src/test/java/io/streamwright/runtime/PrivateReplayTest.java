@@ -22,6 +22,7 @@ import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
@@ -64,6 +65,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
@@ -182,6 +184,30 @@ final class PrivateReplayTest {
 
         assertThat(run()).isEqualTo(Map.of("ann", "new", "cat", "bad 2"));
         assertThat(warnings).anyMatch(warning -> warning.startsWith("3 left out as SUPERSEDED"));
+    }
+
+    @Test
+    void keyIsDeletedInAnotherPartitionAndReturnsToItsFirst_staysDeleted() throws InterruptedException {
+        String key = IntStream.range(0, 100)
+                .mapToObj(number -> "key " + number)
+                .filter(name -> KeyPartitioner.partition(name.getBytes(UTF_8), 2) == 1
+                        && KeyPartitioner.partition(name.getBytes(UTF_8), 3) == 0)
+                .findFirst()
+                .orElseThrow();
+        builder.table("rows", Consumed.with(null, picky), Materialized.as("rows"))
+                .toStream()
+                .to("out");
+        harness.write("rows", key, "bad");
+        run();
+        Savepoints.of(settings).rescale(Rescaling.to(2), directory.resolve("first"));
+        harness.write("rows", key, null);
+        run();
+        Savepoints.of(settings).rescale(Rescaling.to(3), directory.resolve("second"));
+
+        fixAndReplay();
+
+        assertThat(run()).isEmpty();
+        assertThat(statuses()).containsExactly(Status.SUPERSEDED);
     }
 
     @Test

@@ -38,7 +38,7 @@ public final class LaterRecords {
     private final LogClient log;
     private final Map<HashCode, ReplayState> objections = new HashMap<>();
 
-    /** Read only if a key has moved. */
+    /** Read only if a topic has several partitions. */
     private final Supplier<List<GrownInput>> rescales;
 
     private LaterRecords(LogClient log, String applicationId) {
@@ -64,15 +64,22 @@ public final class LaterRecords {
         int partitions = log.topics().partitionCounts(Set.of(topic)).getOrDefault(topic, 0);
         for (int number = 0; number < partitions; number++) {
             var partition = new TopicPartition(topic, number);
-            // A key that has moved may have been in any partition since.
             List<Replay> concerned = replays.stream()
-                    .filter(replay -> replay.source().equals(partition)
-                            || !replay.source().equals(replay.input()))
+                    .filter(replay -> replay.source().equals(partition) || mayHaveMoved(replay))
                     .toList();
             if (!concerned.isEmpty()) {
                 search(partition, concerned);
             }
         }
+    }
+
+    /** Such a key may have been in any partition since. After two rescales, it can be back in its first. */
+    private boolean mayHaveMoved(Replay replay) {
+        TopicPartition source = replay.source();
+        return !source.equals(replay.input())
+                || rescalesBefore(source, Long.MAX_VALUE)
+                                - rescalesBefore(source, replay.record().offset())
+                        > 1;
     }
 
     private void search(TopicPartition partition, List<Replay> replays) {
