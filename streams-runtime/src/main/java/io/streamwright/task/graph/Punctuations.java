@@ -66,7 +66,7 @@ public final class Punctuations implements TransactionalState {
 
     private final Set<GraphNode> rebuilding = new HashSet<>();
 
-    /** The closed processors that are expected to rebuild committed schedules, with the number of their other schedules. */
+    /** The closed processors that had committed schedules from outside {@code init}, with the number of their other schedules. */
     private final Map<GraphNode, Long> awaitingRebuild = new HashMap<>();
 
     /** How many schedules were made so far, and by the end of the last init, sealed transaction and commit. */
@@ -128,12 +128,10 @@ public final class Punctuations implements TransactionalState {
 
     /** Forgets the schedules of one processor, which is closing. */
     void cancelAll(GraphNode node) {
-        if (rebuilding.contains(node)) {
-            long fromInit = runningAmongFirst(scheduledAtInit, node);
-            // Uncommitted schedules are made again when their records are repeated.
-            if (runningAmongFirst(scheduledAtCommit, node) > fromInit) {
-                awaitingRebuild.put(node, fromInit);
-            }
+        long fromInit = runningAmongFirst(scheduledAtInit, node);
+        // Uncommitted schedules are made again when their records are repeated.
+        if (runningAmongFirst(scheduledAtCommit, node) > fromInit) {
+            awaitingRebuild.put(node, fromInit);
         }
         streamTime.removeAll(node);
         wallClock.removeAll(node);

@@ -30,6 +30,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.LogCall;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -298,6 +300,23 @@ class NeighborsOfSkipsTest {
             assertThat(Warnings.of("io.streamwright.task.graph.ProcessorStep", () -> app.pipe("bob=bad")))
                     .hasSize(rebuilds ? 0 : 1)
                     .allMatch(line -> line.contains("has lost the punctuations") && line.contains("[due]"));
+        }
+    }
+
+    @Test
+    void initScansNoStore_abortWarnsOfLostPunctuations() {
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("due"), Serdes.String(), Serdes.String()));
+        in.process(() -> new Reminders(false, false), "due");
+
+        try (var app = new SkippingApp(builder, "record")) {
+            app.pipe("ann=1");
+            app.driver.faults().at(LogCall.COMMIT).fail(() -> new TransactionAbortableException("rejected"));
+
+            assertThat(Warnings.of("io.streamwright.task.graph.ProcessorStep", () -> app.pipe("bob=2")))
+                    .singleElement()
+                    .asString()
+                    .contains("has lost the punctuations");
         }
     }
 
