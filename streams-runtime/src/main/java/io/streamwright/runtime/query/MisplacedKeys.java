@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns once if a key that a routed query has missed is in another partition of its store.
  *
- * <p>Most misses are of absent keys, so only a sample is searched for: the first few, and then one in a while. A search
+ * <p>Most misses are of absent keys, so only a sample is searched for: the first few, and then one in a while, up to a limit. A search
  * reads one partition at a time on a thread of its own, and never delays or fails a query.
  *
  * <p>Thread-safe: one lock, which no read holds.
@@ -22,6 +22,7 @@ final class MisplacedKeys {
     private static final Logger LOG = LoggerFactory.getLogger(MisplacedKeys.class);
 
     private static final int FIRST_SEARCHES = 8;
+    private static final int MAX_SEARCHES = 32;
     private static final long PAUSE_MS = 10_000;
     private static final long READ_TIMEOUT_MS = 2_000;
 
@@ -61,7 +62,7 @@ final class MisplacedKeys {
 
     private synchronized boolean tryStart() {
         boolean isDue = started < FIRST_SEARCHES || (running == 0 && clock.monotonicMs() - lastEndMs >= PAUSE_MS);
-        if (hasWarned || !isDue) {
+        if (hasWarned || !isDue || started >= MAX_SEARCHES) {
             return false;
         }
         started++;
