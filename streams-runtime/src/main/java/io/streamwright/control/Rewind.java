@@ -30,11 +30,6 @@ public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean rep
     /** Offsets in a topic, whose id is empty if unknown. */
     public record Range(String topicId, long startOffset, long endOffset) {}
 
-    /** Returns whether it goes back to a savepoint that is among the application's events. */
-    public boolean isToOwnSavepoint() {
-        return backTo != NO_ENTRY && ranges.isEmpty() && !repeatsInternal;
-    }
-
     public boolean repeats(Origin origin, boolean isInternal) {
         Range range = ranges.get(origin.partition());
         return range == null

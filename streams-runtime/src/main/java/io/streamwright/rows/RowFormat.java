@@ -103,6 +103,11 @@ public record RowFormat(RowKind kind) {
                         && Emitted.entryIn(row, kind == RowKind.SESSIONS ? KeyForm.SESSION : KeyForm.WINDOW) != null;
     }
 
+    /** Returns the due time of a {@linkplain #hasPayload timer}, or the timestamp of a record that waits in a join. */
+    public long timeOf(LogRecord row) {
+        return ByteBuffer.wrap(requireNonNull(row.key())).getLong(kind == RowKind.UNMATCHED ? 0 : 1);
+    }
+
     private int keyStart(byte[] key) {
         return switch (kind) {
             case JOIN_BUFFER, UNMATCHED -> TIME_PREFIX;

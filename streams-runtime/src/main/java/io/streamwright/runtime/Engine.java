@@ -11,6 +11,7 @@ import io.streamwright.change.deploy.SubstituteIds;
 import io.streamwright.change.edit.TaskEdits;
 import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.change.replay.TaskReplays;
+import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
@@ -20,7 +21,6 @@ import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
-import io.streamwright.runtime.orders.LateStarts;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
@@ -169,7 +169,7 @@ final class Engine {
         definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);
         TaskEdits.connect(task);
-        LateStarts.connect(task);
+        HeldRecords.connect(task, services.topology());
     }
 
     private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {

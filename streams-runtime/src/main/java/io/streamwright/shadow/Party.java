@@ -19,6 +19,8 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
 import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,6 +86,16 @@ final class Party implements AutoCloseable {
 
     private static long sum(Map<TopicPartition, Long> offsets) {
         return offsets.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the values that the drained tasks have committed under a name, by input. */
+    Map<TopicPartition, Long> reported(String name) {
+        return Map.copyOf(Maps.filterValues(
+                Maps.transformValues(
+                        drain().offsets(),
+                        offset ->
+                                CommittedTime.decode(offset.metadata()).saved().get(name)),
+                value -> value != SavedTimes.NONE));
     }
 
     /** Returns whether the settings exempt an output from corrections. */

@@ -57,7 +57,6 @@ final class SkipCheck {
     private final Optional<String> topic;
 
     private final Optional<String> ownTopic;
-    private boolean hasFoundReplays;
 
     SkipCheck(Party original, Party shadow, ShadowRecord.Beginning beginning, Preflight check) {
         this.original = original;
@@ -117,11 +116,6 @@ final class SkipCheck {
         }
     }
 
-    /** Returns whether the run has found a replay on either side that the shadow's savepoint, if it has one, lacks. */
-    boolean hasFoundReplays() {
-        return hasFoundReplays;
-    }
-
     private static long sizeOf(Party side, Set<String> topics) {
         Set<String> replays = Sets.intersection(
                 Set.of(new ReplayTopic(side.id()).name()), side.topics().names());
@@ -137,7 +131,6 @@ final class SkipCheck {
         // A savepoint has the ids of the replays before it. Each later one must be of a record that the shadow has read
         // itself.
         long later = Sets.difference(theirs.taken(), own.taken()).size();
-        hasFoundReplays = later > 0 || !own.replayed.isEmpty();
         long lacking = later
                 - theirs.replayed.stream().map(Failure::content).filter(wasRead).count();
         if (lacking > 0 && (beginning.skipsInput() || topic.isEmpty())) {

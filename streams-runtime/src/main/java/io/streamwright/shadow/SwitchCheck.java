@@ -37,7 +37,7 @@ import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
  * Lets a switch go ahead unasked only where it is known to be exact. It changes nothing. Confined to one thread.
  *
  * <p>That takes the same inputs, operators that {@linkplain OperatorTime#UNREPEATABLE repeat their results}, the {@linkplain TimeAlignment same
- * times}, {@linkplain StateCheck whole state}, the {@linkplain SkipCheck same skipped records}, and {@linkplain TableCheck outputs with the shadow's rows}.
+ * times}, the {@linkplain HeldCheck same held records}, {@linkplain StateCheck whole state}, the {@linkplain SkipCheck same skipped records}, and {@linkplain TableCheck outputs with the shadow's rows}.
  */
 final class SwitchCheck {
     private final Party original;
@@ -238,9 +238,8 @@ final class SwitchCheck {
     /** Checks what both sides have written up to the cut, and returns the lines to report. */
     List<String> whenAligned() {
         Set<String> uncorrected = Sets.difference(outputs, tables);
-        var skips = new SkipCheck(original, shadow, record.beginning(), check);
-        skips.run(uncorrected);
-        new ProcessorCheck(original, shadow, record.beginning(), skips.hasFoundReplays()).ask(check);
+        new SkipCheck(original, shadow, record.beginning(), check).run(uncorrected);
+        new HeldCheck(original, shadow).ask(check);
         Deployment theirs = original.readImage().deployment();
         Deployment own = shadow.readImage().deployment();
         new StateCheck(shadow, record, theirs, own).askAtCut(check);

@@ -3,6 +3,7 @@ package io.streamwright.store;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
@@ -12,9 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The components of one open store of a task.
@@ -40,6 +44,20 @@ record OpenStore(
     /** Returns the next changelog offset that is not in the committed store. */
     long position() {
         return Math.max(0, storage.position(name()).orElse(0));
+    }
+
+    /** See {@link TaskStores#readRows}. */
+    boolean readRows(BiPredicate<byte[], byte[]> reader) {
+        Function<Bytes, byte @Nullable []> rowKeys = keys.rowKeys();
+        try (MergedIterator entries = bytes.iterate(KeyRange.ALL, true)) {
+            for (; entries.isValid(); entries.advance()) {
+                byte[] key = rowKeys.apply(entries.key());
+                if (key != null && !reader.test(key, entries.value())) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Freezes the open transaction's changes and appends them to the changelog, if this store writes one. */

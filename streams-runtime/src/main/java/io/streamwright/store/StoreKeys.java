@@ -26,7 +26,15 @@ public interface StoreKeys {
     /** Returns the key of the changelog record for a write; null if the write is not logged. */
     byte @Nullable [] changelogKey(Overlay.Write write);
 
-    /** Returns the value of that record; null for a tombstone. */
+    /**
+     * Returns a function that gives the key of a present entry in a form that is the same in each copy of the store. It gives null for
+     * metadata, indexes and expired windows.
+     */
+    default Function<Bytes, byte @Nullable []> rowKeys() {
+        return Bytes::get;
+    }
+
+    /** Returns the value of the changelog record for a write; null for a tombstone. */
     default byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
         byte[] stored = write.value();
         return stored == null ? null : values.value(stored);

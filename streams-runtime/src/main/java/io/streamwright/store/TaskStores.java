@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -490,6 +491,17 @@ public final class TaskStores implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    /**
+     * Passes the {@linkplain StoreKeys#rowKeys key} and stored value of each row to a reader, until that returns false. It includes
+     * uncommitted writes.
+     *
+     * @return whether all rows were read; false also if the user's builder or supplier provides the store
+     */
+    public boolean readRows(String name, BiPredicate<byte[], byte[]> reader) {
+        OpenStore store = named(name);
+        return !store.definition().isUserDefined() && store.readRows(reader);
     }
 
     /** Returns how many iterators processors have opened on a store so far; 0 for a custom store. */

@@ -67,6 +67,17 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
+    public Function<Bytes, byte @Nullable []> rowKeys() {
+        WindowHeader header = WindowHeader.of(entries.get(WindowHeader.KEY));
+        long firstLiveMs = layout.firstLiveMs(header == null ? layout.fresh() : header);
+        return stored -> {
+            byte[] key =
+                    stored.equals(WindowHeader.KEY) || stored.equals(Emitted.KEY) ? null : layout.toChangelog(stored);
+            return key == null || layout.spec().form().timeOf(key) < firstLiveMs ? null : key;
+        };
+    }
+
+    @Override
     public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
         if (isEmitted(write)) {
             return layout.droppedMs(header()) > 0 ? new byte[0] : null;

@@ -6,17 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Lists;
 import com.google.common.collect.ObjectArrays;
-import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.change.command.CommandTime;
+import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
-import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogClient;
@@ -39,8 +41,11 @@ import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
+import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,27 +121,127 @@ final class SwitchQuestionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void processorMayHaveHadOtherRecords_asksUntilTheShadowHasANewSavepoint(boolean beginsLate) {
-        Consumer<StreamsBuilder> code = builder -> failing(builder.addStateStore(TIMERS.builder()).stream(
-                        "in", Consumed.with(beginsLate ? AutoOffsetReset.latest() : AutoOffsetReset.earliest())))
-                .process(Batches::new, TIMERS.name())
-                .to("out");
-        startOriginal(code, 1);
-        startShadow(code);
-        write(2);
-        if (!beginsLate) {
+    @ValueSource(strings = {"reset", "late processor", "other filter", "former filter", "replay"})
+    void processorHasHadOtherRecords_asksUntilTheShadowHasANewSavepoint(String cause) {
+        UnaryOperator<KStream<String, Long>> withoutOne = in -> in.filter((key, value) -> value != 1);
+        Consumer<StreamsBuilder> code = pairs(in -> in);
+        switch (cause) {
+            case "reset" -> {
+                startOriginal(code, 1);
+                original.stop(false);
+                DisturbedReset.run(
+                        ApplicationReset.of(original.settingsOfTools()).readingAllInputs(StartingPoint.latest()),
+                        original.settingsOfTools(),
+                        original.logOfTools(),
+                        false);
+                original.deploy(original.blueprint());
+            }
+            case "late processor" -> {
+                startOriginal(builder -> builder.stream("in").to("out"), 1);
+                original.stop(false);
+                original.deploy(build(code));
+            }
+            default -> startOriginal(pairs(this::failing));
+        }
+        startShadow(cause.endsWith("filter") ? pairs(withoutOne) : pairs(this::failing));
+        if (cause.endsWith("filter")) {
+            write(1);
+        } else if (cause.equals("replay")) {
             write(BAD);
             replay(original);
+            write(1, 2);
             replay(shadow);
         }
-        assertAsks("wall-clock", "may hold other records back");
+        if (cause.equals("former filter")) {
+            shadow.stop(false);
+            startShadow(pairs(this::failing));
+        }
+        assertAsks("other-windows", "the tasks that read [in] may hold other records back");
 
         shadow.stop(false);
         shadow.savepoints().restore(save(), RestoreOptions.defaults().overwriting());
         startShadow(code);
+        run(tool());
+    }
+
+    @Test
+    void processorHoldsTheSameRecord_shadowEmitsItOnce() {
+        startOriginal(pairs(in -> in), 1, 2, 4);
+        startShadow(pairs(in -> in.filter((key, value) -> true)));
 
         run(tool());
+        write(8);
+
+        assertThat(values("out")).containsExactly(3L, 12L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1500, false", "5000, true", "500, true"})
+    void delayOfTheShadow_asksIfItHoldsOtherRecords(long delayMs, boolean asks) {
+        Function<Long, Consumer<StreamsBuilder>> delaying = millis -> builder -> builder.stream("in")
+                .repartition()
+                .delay(Delayed.inEventTime(Duration.ofMillis(millis)))
+                .to("out");
+        startOriginal(delaying.apply(1_500L), 1, 2, 3, 4);
+        startShadow(delaying.apply(delayMs));
+
+        if (asks) {
+            assertAsks("other-windows", "may hold other records back");
+        } else {
+            run(tool());
+            write(5, 6);
+            assertThat(values("out")).containsExactly(1L, 2L, 3L, 4L);
+        }
+    }
+
+    @Test
+    void originalHasGainedALeftJoinWithinItsWindow_asks() {
+        Consumer<StreamsBuilder> joining = builder -> builder.<String, Long>stream("in")
+                .repartition(Repartitioned.numberOfPartitions(1))
+                .leftJoin(
+                        builder.<String, Long>stream("other"),
+                        (value, other) -> value,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofHours(1)))
+                .to("out");
+        startOriginal(builder -> builder.stream("in").to("out"), 1);
+        original.stop(false);
+        original.deploy(build(joining));
+        write(2);
+        startShadow(joining);
+
+        assertAsks("other-windows", "may hold other records back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void storesOfTheSidesDifferInTheirBookkeeping_needsNoQuestion(boolean hasTimers) {
+        Consumer<StreamsBuilder> code = hasTimers ? batches(in -> in) : SwitchQuestionsTest::keepWindows;
+        startOriginal(code, LongStream.range(0, 1_500).toArray());
+        restore(save());
+        startShadow(code);
+        write(1);
+
+        run(tool());
+    }
+
+    @Test
+    void processorHasTooManyRowsToCompare_asks() {
+        Consumer<StreamsBuilder> code =
+                builder -> builder.addStateStore(heldStore().withLoggingDisabled()).<String, Long>stream("in")
+                        .process(
+                                () -> new ContextualProcessor<String, Long, String, Long>() {
+                                    @Override
+                                    public void process(Record<String, Long> record) {
+                                        KeyValueStore<String, Long> rows =
+                                                context().getStateStore("held");
+                                        LongStream.range(0, record.value()).forEach(row -> rows.put("row " + row, row));
+                                    }
+                                },
+                                "held");
+        startOriginal(code, HeldRecords.MAX_ROWS + 1);
+        startShadow(code);
+
+        assertAsks("other-windows", "too large");
     }
 
     @Test
@@ -402,23 +507,6 @@ final class SwitchQuestionsTest {
     }
 
     @Test
-    void processorOfTheOriginalIsResetAfterTheSavepoint_asks() {
-        startOriginal(batches(in -> in), 1);
-        restore(save());
-        original.stop(false);
-        DisturbedReset.run(
-                ApplicationReset.of(original.settingsOfTools()).readingAllInputs(StartingPoint.latest()),
-                original.settingsOfTools(),
-                original.logOfTools(),
-                false);
-        original.deploy(original.blueprint());
-        startShadow(batches(in -> in));
-        write(2);
-
-        assertAsks("wall-clock", "may hold other records back");
-    }
-
-    @Test
     void runningShadowIsOvertakenByCompaction_asks() {
         inputSettings = Map.of("cleanup.policy", "compact");
         startOriginal(sums(in -> in));
@@ -458,7 +546,7 @@ final class SwitchQuestionsTest {
         write(BAD, 2);
         replay(original);
 
-        assertAsks("wall-clock", "may hold other records back");
+        assertAsks("other-windows", "may hold other records back");
     }
 
     @Test
@@ -509,23 +597,11 @@ final class SwitchQuestionsTest {
     }
 
     @Test
-    void processorWithAStoreIsRemoved_asks() {
-        startOriginal(
-                builder -> builder
-                        .addStateStore(Stores.keyValueStoreBuilder(
-                                Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.Long()))
-                        .stream("in")
-                        .process(
-                                () -> new ContextualProcessor<Object, Object, Object, Object>() {
-                                    @Override
-                                    public void process(Record<Object, Object> record) {}
-                                },
-                                "held")
-                        .to("out"),
-                1);
+    void processorThatHoldsARecordIsRemoved_asks() {
+        startOriginal(pairs(in -> in), 1);
         startShadow(builder -> builder.stream("in").to("out"));
 
-        assertAsks("other-windows", "have other stores");
+        assertAsks("other-windows", "may hold other records back");
     }
 
     @Test
@@ -767,6 +843,33 @@ final class SwitchQuestionsTest {
                 .to("out");
     }
 
+    private static Consumer<StreamsBuilder> pairs(UnaryOperator<KStream<String, Long>> before) {
+        return builder -> before.apply(builder.addStateStore(heldStore()).stream("in"))
+                .process(Pairs::new, "held")
+                .to("out");
+    }
+
+    private static StoreBuilder<KeyValueStore<String, Long>> heldStore() {
+        return Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.Long());
+    }
+
+    private static void keepWindows(StreamsBuilder builder) {
+        Duration size = Duration.ofSeconds(5);
+        builder
+                .addStateStore(Stores.windowStoreBuilder(
+                        Stores.persistentWindowStore("seen", size, size, false), Serdes.String(), Serdes.Long()))
+                .<String, Long>stream("in")
+                .process(
+                        () -> new ContextualProcessor<String, Long, String, Long>() {
+                            @Override
+                            public void process(Record<String, Long> record) {
+                                WindowStore<String, Long> seen = context().getStateStore("seen");
+                                seen.put(record.key(), record.value(), record.timestamp());
+                            }
+                        },
+                        "seen");
+    }
+
     private static KTable<String, Long> sumsOf(KStream<String, Long> in) {
         return in.groupByKey().reduce(Long::sum);
     }
@@ -775,6 +878,20 @@ final class SwitchQuestionsTest {
         var builder = new StreamsBuilder();
         code.accept(builder);
         return builder.build();
+    }
+
+    /** Emits the sum of every two records of a key. */
+    private static final class Pairs extends ContextualProcessor<String, Long, String, Long> {
+        @Override
+        public void process(Record<String, Long> record) {
+            KeyValueStore<String, Long> held = context().getStateStore("held");
+            Long first = held.delete(record.key());
+            if (first == null) {
+                held.put(record.key(), record.value());
+            } else {
+                context().forward(record.withValue(first + record.value()));
+            }
+        }
     }
 
     private static final class Batches extends ContextualProcessor<String, Long, String, Long> {

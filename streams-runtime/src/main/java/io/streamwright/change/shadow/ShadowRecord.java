@@ -89,7 +89,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         fields.getOrDefault("rewind", ""),
                         Boolean.parseBoolean(fields.get("skips.input")),
                         Boolean.parseBoolean(fields.get("has.state")),
-                        Long.parseLong(fields.getOrDefault("saved.ms", "0")),
                         list.apply("exact"),
                         ends,
                         Optional.of("partial").filter(fields::containsKey).map(list)),
@@ -98,14 +97,13 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     }
 
     /** Returns the record that a restore leaves for the next start, with the ends that the original's outputs had at the savepoint. */
-    public static ShadowRecord ofRestore(String savedId, long savedMs, Map<TopicPartition, Long> endOffsets) {
+    public static ShadowRecord ofRestore(String savedId, Map<TopicPartition, Long> endOffsets) {
         return new ShadowRecord(
                 savedId,
                 new Beginning(
                         RESTORED,
                         true,
                         true,
-                        savedMs,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
                         endOffsets,
                         Optional.empty()),
@@ -133,7 +131,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         "rewind=" + beginning.rewind,
                         "skips.input=" + beginning.skipsInput,
                         "has.state=" + beginning.hasState,
-                        "saved.ms=" + beginning.savedMs,
                         "exact=" + String.join(",", beginning.exactOutputs),
                         "ends="
                                 + beginning.endOffsets.entrySet().stream()
@@ -160,7 +157,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param rewind identifies that reset or restore; empty if there was none
      * @param skipsInput whether it began behind the first input records, whose results only the original has
      * @param hasState whether it began with a savepoint
-     * @param savedMs when that was taken from the original; 0 if unknown
      * @param exactOutputs those whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
      * @param partialInputs those that may have lacked records for its stores then or since; empty in the records of earlier releases
@@ -169,7 +165,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
             String rewind,
             boolean skipsInput,
             boolean hasState,
-            long savedMs,
             Set<String> exactOutputs,
             Map<TopicPartition, Long> endOffsets,
             Optional<Set<String>> partialInputs) {
@@ -185,7 +180,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                             rewind,
                             skipsInput,
                             hasState,
-                            savedMs,
                             exactOutputs,
                             endOffsets,
                             Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))));

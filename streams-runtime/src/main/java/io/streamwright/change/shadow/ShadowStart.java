@@ -280,7 +280,6 @@ public final class ShadowStart {
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
-                restored.map(ShadowRecord.Beginning::savedMs).orElse(0L),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
                 Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));

@@ -10,6 +10,7 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,11 @@ public final class RecordKeys implements StoreKeys {
     @Override
     public byte @Nullable [] changelogKey(Overlay.Write write) {
         return Bytes.wrap(write.key()).equals(RecordClock.KEY) ? null : write.key();
+    }
+
+    @Override
+    public Function<Bytes, byte @Nullable []> rowKeys() {
+        return stored -> stored.equals(RecordClock.KEY) ? null : stored.get();
     }
 
     @Override

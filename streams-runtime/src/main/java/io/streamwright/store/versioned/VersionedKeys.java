@@ -60,6 +60,11 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
+    public Function<Bytes, byte @Nullable []> rowKeys() {
+        return stored -> VersionedLayout.isVersion(stored) ? stored.get() : null;
+    }
+
+    @Override
     public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
         return VersionedLayout.fromStored(Objects.requireNonNull(write.value()));
     }

@@ -470,12 +470,6 @@ public final class EventTime implements TableGate.Upstream {
                             store, time, BinaryOperator.maxBy(Comparator.comparingInt(OperatorTime::depth))));
         }
         saved.put(OperatorTime.COUNT, times.size());
-        clocks.nodes().stream()
-                .flatMap(node -> node.userStores.stream())
-                .distinct()
-                .mapToLong(String::hashCode)
-                .reduce(Long::sum)
-                .ifPresent(hash -> saved.put(OperatorTime.USER_STORES, hash));
         if (times.isEmpty() || (passes && clocks.mayHaveGoneBack())) {
             return;
         }

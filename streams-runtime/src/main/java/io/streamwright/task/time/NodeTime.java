@@ -35,9 +35,6 @@ public final class NodeTime {
     /** The input partitions whose records can reach the node. */
     final Set<InputTime> inputs = new HashSet<>();
 
-    /** Those of a user's processor. */
-    final Set<String> userStores;
-
     private final OperatorClocks task;
     private final List<NodeTime> parents;
     private final boolean builtIn;
@@ -89,7 +86,6 @@ public final class NodeTime {
         this.parents = parents;
         ProcessorNode processor = node instanceof ProcessorNode found ? found : null;
         this.builtIn = processor == null || processor.work().isBuiltIn();
-        this.userStores = processor == null || builtIn ? Set.of() : processor.stores();
         this.hasStores = processor != null && !processor.stores().isEmpty();
         this.repartitions = node instanceof SinkNode sink
                 && sink.target() instanceof SinkNode.FixedTopic fixed

@@ -18,12 +18,6 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
     /** The name of an entry that marks a task whose results may also depend on when it runs. A shadow's tasks always save it. */
     public static final String UNREPEATABLE = "cut/unrepeatable";
 
-    /** The name of a hash of the stores of a task's user processors, which may hold records back. Absent if there are none. */
-    public static final String USER_STORES = "cut/user-stores";
-
-    /** The name of an entry that marks an input whose reset policy may have passed over records. */
-    public static final String LATE_START = "cut/late-start";
-
     /** Compact metadata has one page of this many operators. The id of the drain selects it, so successive ids show them all. */
     static final int PER_PAGE = 5;
 

@@ -1,0 +1,60 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.change.command.Inventory;
+import io.streamwright.change.command.Preflight;
+import io.streamwright.change.shadow.HeldRecords;
+import io.streamwright.task.time.OperatorTime;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Asks at the cut of a switch unless both sides hold the same records back.
+ *
+ * <p><b>Rule: the shadow takes over what the original has yet to emit only if their {@link HeldRecords} agree.</b> Equal code, offsets and
+ * times do not show that, since each side has its own past of deployments, replays and resets.
+ */
+record HeldCheck(Party original, Party shadow) {
+    private static final String RISK = ". If their results around the switch may be missing or repeated";
+
+    void ask(Preflight check) {
+        // Timing also changes what the tasks downstream hold, and one answer covers that.
+        String answer = inputsWith(OperatorTime.UNREPEATABLE).isEmpty() ? "other-windows" : "wall-clock";
+        Set<String> unread = inputsWith(HeldRecords.UNREAD);
+        Map<TopicPartition, Long> theirs = original.reported(HeldRecords.CHECKSUM);
+        Map<TopicPartition, Long> own = shadow.reported(HeldRecords.CHECKSUM);
+        if (!unread.isEmpty()) {
+            check.ask(
+                    answer,
+                    Set.of(),
+                    "the tasks that read " + unread
+                            + " may hold records back, and their stores cannot be compared: they are custom stores, or too large"
+                            + RISK);
+        } else if (sum(theirs) != sum(own)) {
+            check.ask(
+                    answer,
+                    Set.of(),
+                    "the tasks that read " + new TreeSet<>(Sets.union(differing(theirs, own), differing(own, theirs)))
+                            + " may hold other records back on each side: their delayed or unmatched records, or the rows of their processors, differ."
+                            + " If the versions do not explain that, start the shadow from a new savepoint"
+                            + RISK);
+        }
+    }
+
+    private Set<String> inputsWith(String name) {
+        return Inventory.topicsOf(Sets.union(
+                original.reported(name).keySet(), shadow.reported(name).keySet()));
+    }
+
+    private static long sum(Map<TopicPartition, Long> checksums) {
+        return checksums.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static Set<String> differing(Map<TopicPartition, Long> checksums, Map<TopicPartition, Long> others) {
+        return Inventory.topicsOf(Maps.filterValues(checksums, value -> value != 0 && !others.containsValue(value))
+                .keySet());
+    }
+}
