@@ -169,7 +169,7 @@ final class Engine {
         definitions.connectCorrections(task);
         TaskReplays.connect(replays, task);
         TaskEdits.connect(task);
-        HeldRecords.connect(task, services.topology());
+        task.addKeeper(new HeldRecords(task, services.topology()));
     }
 
     private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {

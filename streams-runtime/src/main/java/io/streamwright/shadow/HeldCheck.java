@@ -38,7 +38,7 @@ record HeldCheck(Party original, Party shadow) {
                     answer,
                     Set.of(),
                     "the tasks that read " + new TreeSet<>(Sets.union(differing(theirs, own), differing(own, theirs)))
-                            + " may hold other records back on each side: their delayed or unmatched records, or the rows of their processors, differ."
+                            + " may hold other records back on each side: they differ in their delayed or unmatched records, their final windows, a time to live, or the rows or outputs of a processor."
                             + " If the versions do not explain that, start the shadow from a new savepoint"
                             + RISK);
         }
@@ -54,7 +54,7 @@ record HeldCheck(Party original, Party shadow) {
     }
 
     private static Set<String> differing(Map<TopicPartition, Long> checksums, Map<TopicPartition, Long> others) {
-        return Inventory.topicsOf(Maps.filterValues(checksums, value -> value != 0 && !others.containsValue(value))
+        return Inventory.topicsOf(Maps.filterValues(checksums, value -> !others.containsValue(value))
                 .keySet());
     }
 }

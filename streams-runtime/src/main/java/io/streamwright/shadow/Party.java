@@ -9,11 +9,11 @@ import io.streamwright.change.command.RunningInstances;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.deploy.AcceptedChanges;
 import io.streamwright.control.Cut;
+import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
@@ -168,8 +168,8 @@ final class Party implements AutoCloseable {
     }
 
     /** Like {@link #stopAt}, and returns the times of the operators of some stores. */
-    ReportedTimes timesAt(Cut cut, Map<TopicPartition, Long> ends, Map<String, StoreRecord> stores) {
-        var times = new ReportedTimes(stores);
+    ReportedTimes timesAt(Cut cut, Map<TopicPartition, Long> ends, Deployment recorded) {
+        var times = new ReportedTimes(id(), recorded);
         do {
             stopAt(cut, ends);
         } while (times.add(drain().offsets()));

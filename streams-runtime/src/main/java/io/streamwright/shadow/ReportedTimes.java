@@ -5,15 +5,19 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
+import io.streamwright.topology.ShadowTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,11 +28,26 @@ final class ReportedTimes {
     /** The inputs whose tasks have further operators. */
     final Set<String> incomplete = new TreeSet<>();
 
+    /** The declared names of all outputs. */
+    final Set<String> outputs;
+
     private final Map<String, StoreRecord> stores;
+    private final ShadowTopics names;
     private final SetMultimap<TopicPartition, String> reported = HashMultimap.create();
 
-    ReportedTimes(Map<String, StoreRecord> stores) {
-        this.stores = stores;
+    ReportedTimes(String applicationId, Deployment recorded) {
+        this.stores = recorded.stores();
+        this.names = new ShadowTopics(applicationId);
+        this.outputs = declared(recorded.topics().map(RecordedTopics::outputs).orElse(Set.of()));
+    }
+
+    /** Returns the declared names of the topics that the results of a store's operator reach. */
+    Set<String> outputsOf(String store) {
+        return declared(Objects.requireNonNull(stores.get(store)).outputs());
+    }
+
+    private Set<String> declared(Set<String> topics) {
+        return topics.stream().map(names::declaredName).collect(Collectors.toSet());
     }
 
     /** Adds an answer, and returns whether another one can add more. */

@@ -11,7 +11,6 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
 import io.streamwright.loop.Causes;
 import io.streamwright.topology.ShadowTopics;
@@ -217,13 +216,12 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     }
 
     private Cut cut(Cut ofOriginal, Cut own, SwitchCheck check) {
-        Map<String, StoreRecord> originalStores =
-                original.readImage().deployment().stores();
-        Map<String, StoreRecord> shadowStores = shadow.readImage().deployment().stores();
+        Deployment originalRecord = original.readImage().deployment();
+        Deployment shadowRecord = shadow.readImage().deployment();
         options.progress().accept("draining both applications at the same offsets");
-        ReportedTimes originalTimes = original.timesAt(ofOriginal, Map.of(), originalStores);
+        ReportedTimes originalTimes = original.timesAt(ofOriginal, Map.of(), originalRecord);
         while (true) {
-            ReportedTimes shadowTimes = shadow.timesAt(own, original.drain().inputOffsets(), shadowStores);
+            ReportedTimes shadowTimes = shadow.timesAt(own, original.drain().inputOffsets(), shadowRecord);
             var times = new TimeAlignment(originalTimes, shadowTimes);
             check.atCut(times, Sets.union(originalTimes.incomplete, shadowTimes.incomplete));
             if (times.forOriginal.isEmpty() && times.forShadow.isEmpty()) {
@@ -233,7 +231,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
             own = own.raisedTo(times.forShadow);
             if (!times.forOriginal.isEmpty()) {
                 ofOriginal = ofOriginal.raisedTo(times.forOriginal);
-                originalTimes = original.timesAt(ofOriginal, Map.of(), originalStores);
+                originalTimes = original.timesAt(ofOriginal, Map.of(), originalRecord);
             }
         }
     }

@@ -39,7 +39,12 @@ final class TimeAlignment {
     /** The operators on whose time results depend, and that have no counterpart to agree with. */
     final Set<String> unmatched = new TreeSet<>();
 
+    private final ReportedTimes original;
+    private final ReportedTimes shadow;
+
     TimeAlignment(ReportedTimes original, ReportedTimes shadow) {
+        this.original = original;
+        this.shadow = shadow;
         NavigableMap<Integer, List<Pair>> byDepth = pair(original, shadow).stream()
                 .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
@@ -82,7 +87,7 @@ final class TimeAlignment {
     }
 
     private void align(Pair pair) {
-        if (pair.isComparable()) {
+        if (pair.isComparable() && !(pair.emitsByTime() && reachesOtherOutputs(pair))) {
             pair.original.forEach((partition, one) -> {
                 long otherMs =
                         Objects.requireNonNull(pair.shadow.get(partition)).timeMs();
@@ -97,6 +102,13 @@ final class TimeAlignment {
 
             unmatched.add(pair.shadowStore);
         }
+    }
+
+    /** An output that is before the operator on one side and behind it on the other would miss the held results, or get them twice. */
+    private boolean reachesOtherOutputs(Pair pair) {
+        return Sets.symmetricDifference(original.outputsOf(pair.originalStore), shadow.outputsOf(pair.shadowStore))
+                .stream()
+                .anyMatch(Sets.intersection(original.outputs, shadow.outputs)::contains);
     }
 
     /** The times of one operator on both sides, by partition. */

@@ -48,7 +48,7 @@ record OpenStore(
 
     /** See {@link TaskStores#readRows}. */
     boolean readRows(BiPredicate<byte[], byte[]> reader) {
-        Function<Bytes, byte @Nullable []> rowKeys = keys.rowKeys();
+        Function<Bytes, byte @Nullable []> rowKeys = keys.rowKeys(bytes);
         try (MergedIterator entries = bytes.iterate(KeyRange.ALL, true)) {
             for (; entries.isValid(); entries.advance()) {
                 byte[] key = rowKeys.apply(entries.key());

@@ -28,9 +28,9 @@ public interface StoreKeys {
 
     /**
      * Returns a function that gives the key of a present entry in a form that is the same in each copy of the store. It gives null for
-     * metadata, indexes and expired windows.
+     * metadata, indexes and expired windows or versions.
      */
-    default Function<Bytes, byte @Nullable []> rowKeys() {
+    default Function<Bytes, byte @Nullable []> rowKeys(TransactionalStore store) {
         return Bytes::get;
     }
 

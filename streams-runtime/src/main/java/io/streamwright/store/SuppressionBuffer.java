@@ -348,6 +348,11 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
 
         @Override
+        public Function<Bytes, byte @Nullable []> rowKeys(TransactionalStore bytes) {
+            return stored -> BufferFormat.key(stored.get());
+        }
+
+        @Override
         public Function<Overlay.Write, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
             Overlay.Write latest = bytes.open().latest();
             long timeMs = BufferSummary.of(bytes.get(BufferSummary.KEY)).streamTimeMs();

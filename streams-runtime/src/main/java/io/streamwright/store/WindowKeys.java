@@ -67,8 +67,8 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public Function<Bytes, byte @Nullable []> rowKeys() {
-        WindowHeader header = WindowHeader.of(entries.get(WindowHeader.KEY));
+    public Function<Bytes, byte @Nullable []> rowKeys(TransactionalStore store) {
+        WindowHeader header = WindowHeader.of(store.get(WindowHeader.KEY));
         long firstLiveMs = layout.firstLiveMs(header == null ? layout.fresh() : header);
         return stored -> {
             byte[] key =

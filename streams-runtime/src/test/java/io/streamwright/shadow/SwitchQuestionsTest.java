@@ -10,17 +10,19 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.TopicSpec;
@@ -45,6 +47,7 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
+import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
@@ -64,6 +67,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -213,9 +217,94 @@ final class SwitchQuestionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void finalSessions_askIfTheShadowHasMergedThemOtherwise(boolean suppresses, boolean isOutOfOrder) {
+        Consumer<StreamsBuilder> code = builder -> writeFinal(
+                builder.<String, Long>stream("in")
+                        .repartition()
+                        .groupByKey()
+                        .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(Duration.ofSeconds(10)))
+                        .emitStrategy(suppresses ? EmitStrategy.onWindowUpdate() : EmitStrategy.onWindowClose())
+                        .reduce(Long::sum),
+                suppresses);
+        startOriginal(code, 1_000);
+        writeAt(101, 1);
+        writeAt(114, 10);
+        writeAt(isOutOfOrder ? 107 : 115, 100);
+        startShadow(code);
+
+        if (isOutOfOrder) {
+            assertAsks("other-windows", "may hold other records back");
+        } else {
+            run(tool());
+            writeAt(300, 0);
+            assertThat(values("out")).containsExactly(1_000L, 1L, 110L);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void storesOfTheSidesDifferInTheirBookkeeping_needsNoQuestion(boolean hasTimers) {
-        Consumer<StreamsBuilder> code = hasTimers ? batches(in -> in) : SwitchQuestionsTest::keepWindows;
+    void originalHasEmittedAWindowBeforeItsGraceWasRaised_asks(boolean suppresses) {
+        Function<Integer, Consumer<StreamsBuilder>> withGrace = seconds -> builder -> writeFinal(
+                builder.<String, Long>stream("in")
+                        .groupByKey()
+                        .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(10), Duration.ofSeconds(seconds)))
+                        .emitStrategy(suppresses ? EmitStrategy.onWindowUpdate() : EmitStrategy.onWindowClose())
+                        .reduce(Long::sum),
+                suppresses);
+        startOriginal(withGrace.apply(0), 1);
+        writeAt(12, 10);
+        original.stop(false);
+        original.deploy(build(withGrace.apply(60)));
+        startShadow(withGrace.apply(60));
+
+        assertAsks("other-windows", "may hold other records back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void outputMovesAcrossAnOperatorThatHoldsRecords_asks(boolean isDelay) {
+        Function<Boolean, Consumer<StreamsBuilder>> code = isBehind -> builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            if (!isDelay) {
+                builder.addStateStore(heldStore());
+            }
+            KStream<String, Long> held =
+                    isDelay ? in.delay(Delayed.inEventTime(Duration.ofSeconds(10))) : in.process(Pairs::new, "held");
+            held.to("other");
+            (isBehind ? held : in).to("out");
+        };
+        startOriginal(code.apply(false), 1);
+        startShadow(code.apply(true));
+
+        assertAsks("other-windows", "outputs");
+    }
+
+    @Test
+    void timeToLiveIsShortened_asks() {
+        Function<Integer, Consumer<StreamsBuilder>> expiries = seconds -> builder -> builder.<String, Long>stream("in")
+                .groupByKey()
+                .reduce(
+                        Long::sum,
+                        Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("sums")
+                                .withTimeToLive(Duration.ofSeconds(seconds)))
+                .toStream()
+                .filter((key, sum) -> sum == null)
+                .to("out");
+        startOriginal(expiries.apply(100), 1);
+        startShadow(expiries.apply(10));
+
+        assertAsks("other-windows", "a time to live");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"timers", "windows", "versions"})
+    void storesOfTheSidesDifferInTheirBookkeeping_needsNoQuestion(String rows) {
+        Consumer<StreamsBuilder> code = switch (rows) {
+            case "timers" -> batches(in -> in);
+            case "windows" -> SwitchQuestionsTest::keepWindows;
+            default -> SwitchQuestionsTest::keepVersions;
+        };
         startOriginal(code, LongStream.range(0, 1_500).toArray());
         restore(save());
         startShadow(code);
@@ -238,7 +327,7 @@ final class SwitchQuestionsTest {
                                     }
                                 },
                                 "held");
-        startOriginal(code, HeldRecords.MAX_ROWS + 1);
+        startOriginal(code, 100_001);
         startShadow(code);
 
         assertAsks("other-windows", "too large");
@@ -774,6 +863,11 @@ final class SwitchQuestionsTest {
         original.runFor(3_000);
     }
 
+    private void writeAt(int second, long value) {
+        timestamp = 1_000L * (second - 1);
+        write(value);
+    }
+
     private void produce(long value) {
         timestamp += 1_000;
         original.write(List.of(new ProducerRecord<>("in", null, timestamp, "a", value)));
@@ -868,6 +962,31 @@ final class SwitchQuestionsTest {
                             }
                         },
                         "seen");
+    }
+
+    private static void keepVersions(StreamsBuilder builder) {
+        builder
+                .addStateStore(Stores.versionedKeyValueStoreBuilder(
+                        Stores.persistentVersionedKeyValueStore("seen", Duration.ofSeconds(5)),
+                        Serdes.String(),
+                        Serdes.Long()))
+                .<String, Long>stream("in")
+                .process(
+                        () -> new ContextualProcessor<String, Long, String, Long>() {
+                            @Override
+                            public void process(Record<String, Long> record) {
+                                VersionedKeyValueStore<String, Long> seen =
+                                        context().getStateStore("seen");
+                                seen.put("key " + record.value() % 3, record.value(), record.timestamp());
+                            }
+                        },
+                        "seen");
+    }
+
+    private static void writeFinal(KTable<Windowed<String>, Long> windows, boolean suppresses) {
+        (suppresses ? windows.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded())) : windows)
+                .toStream((window, sum) -> window.key())
+                .to("out");
     }
 
     private static KTable<String, Long> sumsOf(KStream<String, Long> in) {

@@ -43,7 +43,7 @@ public final class RecordKeys implements StoreKeys {
     }
 
     @Override
-    public Function<Bytes, byte @Nullable []> rowKeys() {
+    public Function<Bytes, byte @Nullable []> rowKeys(TransactionalStore store) {
         return stored -> stored.equals(RecordClock.KEY) ? null : stored.get();
     }
 

@@ -60,8 +60,20 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
-    public Function<Bytes, byte @Nullable []> rowKeys() {
-        return stored -> VersionedLayout.isVersion(stored) ? stored.get() : null;
+    public Function<Bytes, byte @Nullable []> rowKeys(TransactionalStore store) {
+        long startMs = historyStartMs(store);
+        return stored -> VersionedLayout.isVersion(stored) && !isExpired(stored, startMs, store) ? stored.get() : null;
+    }
+
+    /** Of the versions before the history's start, a key keeps only the value that was valid then. */
+    private static boolean isExpired(Bytes version, long startMs, StoreBytes store) {
+        long timestampMs = VersionedLayout.timestampOf(version);
+        if (timestampMs >= startMs) {
+            return false;
+        }
+        KeyRange later = VersionedLayout.versions(VersionedLayout.keyOf(version), timestampMs + 1, startMs);
+        return VersionedLayout.isDeletion(Objects.requireNonNull(store.get(version)))
+                || store.nearest(later, true) != null;
     }
 
     @Override
