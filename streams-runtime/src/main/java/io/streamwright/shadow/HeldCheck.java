@@ -38,7 +38,7 @@ record HeldCheck(Party original, Party shadow) {
                     answer,
                     Set.of(),
                     "the tasks that read " + new TreeSet<>(Sets.union(differing(theirs, own), differing(own, theirs)))
-                            + " may hold other records back on each side: they differ in their delayed or unmatched records, their final windows, a time to live, or the rows or outputs of a processor."
+                            + " may hold other records back on each side: they differ in their delayed or unmatched records, their final windows, a time to live, the ids in distinct, or the rows or outputs of a processor."
                             + " If the versions do not explain that, start the shadow from a new savepoint"
                             + RISK);
         }

@@ -280,6 +280,27 @@ final class SwitchQuestionsTest {
         assertAsks("other-windows", "outputs");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void distinct_asksIfTheSidesHaveForwardedOtherRecords(boolean isAddedLater) {
+        Consumer<StreamsBuilder> code =
+                builder -> builder.stream("in").distinct(Duration.ofMinutes(1)).to("out");
+        startOriginal(isAddedLater ? builder -> builder.stream("in").to("out") : code, 1);
+        original.stop(false);
+        original.deploy(build(code));
+        writeAt(50, 2);
+        startShadow(code);
+
+        if (isAddedLater) {
+            assertAsks("other-windows", "distinct");
+        } else {
+            run(tool());
+            writeAt(55, 3);
+            writeAt(70, 4);
+            assertThat(values("out")).containsExactly(1L, 4L);
+        }
+    }
+
     @Test
     void timeToLiveIsShortened_asks() {
         Function<Integer, Consumer<StreamsBuilder>> expiries = seconds -> builder -> builder.<String, Long>stream("in")

@@ -16,6 +16,7 @@ import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.StoreRole;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.WindowSuffix;
@@ -69,7 +70,10 @@ final class HeldChecksum {
         return switch (kind) {
             case DELAYED, UNMATCHED, JOIN_BUFFER -> addWaitingRecords(store.name(), new RowFormat(kind));
             case SUPPRESSED -> addSuppressed(store.name());
-            case WINDOWS, SESSIONS -> !store.content().emitsOnClose() || addOpenWindows(store.name(), kind);
+            case WINDOWS, SESSIONS ->
+                store.content().emitsOnClose()
+                        ? addOpenWindows(store.name(), kind)
+                        : !isOfDistinct(store) || addForwardedIds(store.name());
             default -> {
                 topology.tables()
                         .ofStore(store.name())
@@ -153,6 +157,16 @@ final class HeldChecksum {
         }
         sum += closedMs <= 0 ? 0 : hash(kind, closedMs);
         return true;
+    }
+
+    /** The DSL's other window stores belong to aggregations and stream joins. */
+    private static boolean isOfDistinct(StoreNode store) {
+        return store.content().windows().isEmpty() && !store.role().shape().equals(StoreRole.WITH_DUPLICATES);
+    }
+
+    /** The shadow's {@code distinct} must drop the duplicates of the records that the original has forwarded. */
+    private boolean addForwardedIds(String store) {
+        return addRows(store, row -> hash(RowKind.WINDOWS, KeyForm.WINDOW.timeOf(requireNonNull(row.key()))));
     }
 
     private static long hashOfSession(LogRecord row) {
