@@ -245,7 +245,8 @@ final class SwitchCheck {
         new StateCheck(shadow, record, theirs, own).askAtCut(check);
         List<String> lines = new TableCheck(shadow, record, theirs, own, check).compare(uncorrected, postponed::add);
         check.conclude();
-        return Stream.concat(lines.stream(), warningsOfNewOutputs().stream().map(line -> "WARNING: " + line))
+        Stream<String> warnings = Stream.concat(warningsOfNewOutputs().stream(), check.answered().stream());
+        return Stream.concat(lines.stream(), warnings.map(line -> "WARNING: " + line))
                 .toList();
     }
 

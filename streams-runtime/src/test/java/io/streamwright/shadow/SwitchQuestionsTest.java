@@ -747,6 +747,16 @@ final class SwitchQuestionsTest {
     }
 
     @Test
+    void answerCoversAnOutputThatNoQuestionHasNamed_warnsOfIt() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in.filter((key, value) -> false)));
+
+        run(tool().accepting(Set.of("uncorrected")));
+
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: accepted: output out may keep outdated rows"));
+    }
+
+    @Test
     void onlyUserCodeGivesOtherRows_warns() {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in.mapValues(value -> 2 * value)));

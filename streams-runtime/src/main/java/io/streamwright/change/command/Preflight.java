@@ -52,6 +52,7 @@ public final class Preflight {
     private final Set<Acl> unknown = new LinkedHashSet<>();
     private final Set<String> findings = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> answered = new LinkedHashSet<>();
     private final Map<String, Presence> presences = new HashMap<>();
 
     /** Whether a topic exists. */
@@ -211,8 +212,10 @@ public final class Preflight {
 
     /** Asks a question to which earlier releases took other names as the answer. Those work with a warning. */
     public void ask(String answer, Set<String> formerAnswers, String finding) {
-        if (!accepted.contains(answer)) {
-            String question = finding + ", use --accept " + answer;
+        String question = finding + ", use --accept " + answer;
+        if (accepted.contains(answer)) {
+            answered.add("accepted: " + question);
+        } else {
             formerAnswers.stream()
                     .filter(accepted::contains)
                     .findAny()
@@ -226,6 +229,11 @@ public final class Preflight {
     /** Asks about a topic, store or group, whose bare name was the answer in earlier releases. */
     public void askAbout(Question question, String subject, String finding) {
         ask(question.answerFor(subject), Set.of(subject), finding);
+    }
+
+    /** Returns the questions that the user's answers have covered. They need not be those that an earlier run has shown. */
+    public List<String> answered() {
+        return List.copyOf(answered);
     }
 
     public List<String> warnings() {

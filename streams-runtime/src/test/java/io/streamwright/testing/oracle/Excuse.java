@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 enum Excuse {
     /** The user has accepted a command's question. */
     ACCEPTED_QUESTION("^the user accepts: (.*)"),
+    /** An answer that the user gave to another question has covered this one. */
+    COVERED_QUESTION("^WARNING: accepted: output (\\S+) may keep outdated rows"),
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
     OUTPUT_NOT_FILLED("output (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
     /** It has no end, since it is about the later writes too. */
