@@ -149,6 +149,7 @@ final class InstanceStart {
                 deployment.fills(),
                 task -> deployment.corrections().connect(task, threads.background()),
                 deployment.editedStores(),
+                deployment.formerTopics(),
                 inputs);
 
         return new Verified(layout, shadow, deployment, inputs, definitions);

@@ -53,10 +53,11 @@ final class TaskDefinitions {
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
     private final Set<String> editedStores;
+    private final Set<String> formerTopics;
     private final GapChecks gaps;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), gap -> {});
+        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), Set.of(), gap -> {});
     }
 
     TaskDefinitions(
@@ -66,7 +67,9 @@ final class TaskDefinitions {
             Fills fills,
             Consumer<TaskAccess> corrections,
             Set<String> editedStores,
+            Set<String> formerTopics,
             GapChecks gaps) {
+        this.formerTopics = formerTopics;
         this.gaps = gaps;
         this.editedStores = editedStores;
         this.fills = fills;
@@ -79,6 +82,11 @@ final class TaskDefinitions {
         this.offsetHistory =
                 new OffsetHistory(log, settings.applicationId(), settings.stateDirectory(), Clock.system());
         this.tracing = Tracing.load(settings.applicationId(), settings.configs());
+    }
+
+    /** Returns the topics that only an earlier version has written. */
+    Set<String> formerTopics() {
+        return formerTopics;
     }
 
     /** Opens the global stores; empty if the topology has none. */

@@ -166,6 +166,8 @@ final class TaskWriters {
         ShadowTopics.of(config)
                 .ifPresent(names -> sinkTopics.addAll(
                         sinkTopics.stream().map(names::declaredName).toList()));
+        // The last transaction of an id may be that of an earlier version.
+        sinkTopics.addAll(definitions.formerTopics());
         boolean hasDynamicTopics = spec.subTopology().sinks().stream()
                 .anyMatch(sink -> sink.topic().isEmpty());
         Set<String> changelogs = definitions.stores(spec).stream()

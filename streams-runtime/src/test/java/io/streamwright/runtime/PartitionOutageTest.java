@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.simulated.Network.Fault;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two independent counts on a simulated cluster, of which one loses a partition. */
 @Tag("slow")
@@ -159,9 +161,31 @@ final class PartitionOutageTest {
         assertThat(app.read("dead")).extracting(TestRecord::value).containsExactly(0L);
     }
 
-    private void start() {
+    @ParameterizedTest
+    @ValueSource(strings = {"struck-out", "app-struck-changelog"})
+    void markerIsSkippedInATopicThatTheNextVersionDrops_isWritten(String topic) {
+        start();
+        Partition dropped = partition(topic);
+        app.cluster().network().onNext(Request.COMMIT, sent -> {
+            dropped.become(Availability.SKIPS_MARKERS);
+            return Fault.NONE;
+        });
+        write("struck", 1);
+        app.runFor(1_000);
+        app.stop(true);
+        dropped.become(Availability.AVAILABLE);
+
+        app.deploy(counting("healthy"));
+        write("healthy", 1);
+        app.runFor(INTERVAL_MS);
+
+        assertThat(dropped.stableOffset()).isEqualTo(dropped.endOffset());
+        assertThat(dropped.committed(0, dropped.endOffset())).hasSize(1);
+    }
+
+    private static Topology counting(String... inputs) {
         var builder = new StreamsBuilder();
-        for (String input : List.of("struck", "healthy")) {
+        for (String input : inputs) {
             builder.<String, Long>stream(input)
                     .mapValues(value -> 1 / value)
                     .groupByKey()
@@ -169,9 +193,13 @@ final class PartitionOutageTest {
                     .toStream()
                     .to(input + "-out");
         }
+        return builder.build();
+    }
+
+    private void start() {
         settings.put("dsl.store.suppliers.class", AppHarness.IN_MEMORY);
         settings.put(StreamsConfig.TASK_TIMEOUT_MS_CONFIG, TASK_TIMEOUT_MS);
-        app = new SimulatedApp(builder.build(), settings, directory, 0);
+        app = new SimulatedApp(counting("struck", "healthy"), settings, directory, 0);
         List.of("struck", "struck-out", "healthy", "healthy-out", "dead").forEach(topic -> app.createTopic(topic, 1));
         app.start();
         app.runFor(INTERVAL_MS);

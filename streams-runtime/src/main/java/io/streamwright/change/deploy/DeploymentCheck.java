@@ -101,6 +101,7 @@ public final class DeploymentCheck {
     private final Fills fills;
     private final CorrectionFeed corrections;
     private Set<String> editedStores = Set.of();
+    private Set<String> formerTopics = Set.of();
 
     /** Includes those that were created between the verification and the recording. */
     private final Set<String> missingChangelogs = new HashSet<>();
@@ -161,6 +162,7 @@ public final class DeploymentCheck {
         plannedCorrections = comparison.after().corrections();
         corrections.follow(needsRecording ? Entry.Corrections.NONE : plannedCorrections);
         editedStores = comparison.after().editedStores();
+        formerTopics = topicsOnlyOf(comparison.before());
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
             comparison
@@ -171,6 +173,21 @@ public final class DeploymentCheck {
                             + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
         }
         return comparison.report();
+    }
+
+    private Set<String> topicsOnlyOf(Deployment before) {
+        Set<String> former = new HashSet<>(
+                RecordedTopics.derivedFrom(before.stores().values()).internal().keySet());
+        before.topics()
+                .ifPresent(
+                        recorded -> former.addAll(Sets.union(recorded.internal().keySet(), recorded.outputs())));
+        former.removeAll(Sets.union(ownTopics.internal().keySet(), ownTopics.outputs()));
+        return former.isEmpty() ? Set.of() : Set.copyOf(Sets.intersection(former, topics.names()));
+    }
+
+    /** Returns the existing topics that an earlier version has written, and this one does not. */
+    public synchronized Set<String> formerTopics() {
+        return formerTopics;
     }
 
     /** Returns whether {@code partitioner.class} could send keys away from the rows that were written without it. */
