@@ -1,6 +1,9 @@
 package io.streamwright.shadow;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
@@ -53,8 +56,11 @@ record HeldCheck(Party original, Party shadow) {
         return checksums.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Returns the inputs of the tasks whose checksum is more frequent on their side than on the other. */
     private static Set<String> differing(Map<TopicPartition, Long> checksums, Map<TopicPartition, Long> others) {
-        return Inventory.topicsOf(Maps.filterValues(checksums, value -> !others.containsValue(value))
-                .keySet());
+        Multiset<Long> surplus =
+                Multisets.difference(HashMultiset.create(checksums.values()), HashMultiset.create(others.values()));
+        return Inventory.topicsOf(
+                Maps.filterValues(checksums, surplus::contains).keySet());
     }
 }

@@ -11,10 +11,13 @@ import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
+import io.streamwright.topology.RowKind;
 import io.streamwright.topology.ShadowTopics;
+import io.streamwright.topology.WindowSuffix;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -39,6 +42,20 @@ final class ReportedTimes {
         this.stores = recorded.stores();
         this.names = new ShadowTopics(applicationId);
         this.outputs = declared(recorded.topics().map(RecordedTopics::outputs).orElse(Set.of()));
+    }
+
+    /** Returns when the first result of suppressed time windows is due in any task; empty if there is none, or the store has other rows. */
+    OptionalLong firstSuppressedMs(String store) {
+        boolean hasTimeWindows = Objects.requireNonNull(stores.get(store))
+                .partitioning()
+                .filter(rows -> rows.kind() == RowKind.SUPPRESSED && rows.windowBytes() != WindowSuffix.OF_SESSION)
+                .isPresent();
+        return hasTimeWindows
+                ? times.row(store).values().stream()
+                        .mapToLong(OperatorTime::dueMs)
+                        .filter(dueMs -> dueMs >= 0)
+                        .min()
+                : OptionalLong.empty();
     }
 
     /** Returns the declared names of the topics that the results of a store's operator reach. */

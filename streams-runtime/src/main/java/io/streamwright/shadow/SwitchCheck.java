@@ -230,7 +230,7 @@ final class SwitchCheck {
             ask(
                     "other-windows",
                     "the operators with the stores " + times.unmatched
-                            + " depend on event time, and differ between the versions in their names, windows, partitions, timestamps or outputs. If their results around the switch may be missing or repeated");
+                            + " depend on event time, and differ between the versions in their names, windows, partitions, timestamps or outputs, or in the windows that they have yet to emit. If their results around the switch may be missing or repeated");
         }
         check.conclude();
     }

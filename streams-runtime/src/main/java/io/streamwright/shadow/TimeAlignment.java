@@ -45,8 +45,9 @@ final class TimeAlignment {
     TimeAlignment(ReportedTimes original, ReportedTimes shadow) {
         this.original = original;
         this.shadow = shadow;
-        NavigableMap<Integer, List<Pair>> byDepth = pair(original, shadow).stream()
-                .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
+        List<Pair> pairs = pair(original, shadow);
+        NavigableMap<Integer, List<Pair>> byDepth =
+                pairs.stream().collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
             // A window that emits every update must close with the suppression behind it, which would emit it again.
             boolean isFollowed = byDepth.tailMap(level.getKey(), false).values().stream()
@@ -56,9 +57,17 @@ final class TimeAlignment {
                     .filter(pair -> isFollowed || pair.emitsByTime())
                     .forEach(this::align);
             if (!forOriginal.isEmpty() || !forShadow.isEmpty()) {
-                break;
+                return;
             }
         }
+        pairs.stream().filter(this::holdsOtherWindows).forEach(pair -> unmatched.add(pair.shadowStore));
+    }
+
+    /** At equal times, a side can still have emitted more, if it once had a shorter grace. */
+    private boolean holdsOtherWindows(Pair pair) {
+        return pair.emitsByTime()
+                && pair.isComparable()
+                && !original.firstSuppressedMs(pair.originalStore).equals(shadow.firstSuppressedMs(pair.shadowStore));
     }
 
     /** Generated names shift when a topology changes, so they decide only among operators of one kind. */

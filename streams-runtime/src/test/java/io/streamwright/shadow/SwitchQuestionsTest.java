@@ -258,7 +258,24 @@ final class SwitchQuestionsTest {
         original.deploy(build(withGrace.apply(60)));
         startShadow(withGrace.apply(60));
 
-        assertAsks("other-windows", "may hold other records back");
+        assertAsks("other-windows");
+    }
+
+    @Test
+    void fixMovesTheKeysOfFinalWindowsToOneTask_needsNoQuestion() {
+        Function<Boolean, Consumer<StreamsBuilder>> code = hasBug -> builder -> writeFinal(
+                builder.<String, Long>stream("in")
+                        .groupBy((key, value) -> hasBug ? "key " + value : key)
+                        .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
+                        .reduce(Long::sum),
+                true);
+        startOriginal(code.apply(true), LongStream.range(0, 10).toArray());
+        startShadow(code.apply(false));
+
+        run(tool());
+        writeAt(100, 0);
+
+        assertThat(values("out")).containsExactly(45L);
     }
 
     @ParameterizedTest

@@ -18,7 +18,6 @@ import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
 import io.streamwright.topology.TableOperator;
-import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.WindowSuffix;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,8 @@ import java.util.stream.Collectors;
  * Sums hashes of the results that a task has yet to emit. The sums of an application's tasks add up too.
  *
  * <p><b>Rule: a DSL operator counts with the times that decide which side emits a result, and a user's processor with all of its rows.</b>
- * So a shadow may have other values, serdes and store names in its DSL operators.
+ * So a shadow may have other keys, values, serdes and store names in its DSL operators. Time windows close in the order of their ends, so
+ * their rows are not read. Sessions can merge, so each one counts.
  *
  * <p>Confined to the task's thread.
  */
@@ -69,7 +69,7 @@ final class HeldChecksum {
         RowKind kind = store.role().kind();
         return switch (kind) {
             case DELAYED, UNMATCHED, JOIN_BUFFER -> addWaitingRecords(store.name(), new RowFormat(kind));
-            case SUPPRESSED -> addSuppressed(store.name());
+            case SUPPRESSED -> !hasSessions(store.name()) || addSuppressedSessions(store.name());
             case WINDOWS, SESSIONS ->
                 store.content().emitsOnClose()
                         ? addOpenWindows(store.name(), kind)
@@ -129,23 +129,19 @@ final class HeldChecksum {
         });
     }
 
-    /** Time windows close in the order of their ends, so the first one tells which have been emitted. Sessions can merge. */
-    private boolean addSuppressed(String store) {
-        boolean hasSessions = topology.tables().ofStore(store).stream()
-                .flatMap(buffer -> topology.tables().before(buffer).stream())
+    private boolean hasSessions(String buffer) {
+        return topology.tables().ofStore(buffer).stream()
+                .flatMap(table -> topology.tables().before(table).stream())
                 .map(TableOperator::store)
                 .flatMap(Optional::stream)
                 .anyMatch(name ->
                         requireNonNull(topology.stores().get(name)).role().kind() == RowKind.SESSIONS);
-        if (hasSessions) {
-            // A cache decides whether a merged session leaves a tombstone.
-            return addRows(
-                    store,
-                    row -> BufferedUpdate.of(requireNonNull(row.value())).now() == null ? 0 : hashOfSession(row));
-        }
-        var buffer = (TimeOrderedBuffer<?, ?>) task.store(store);
-        sum += buffer.records() == 0 ? 0 : hash(RowKind.SUPPRESSED, buffer.firstTimeMs());
-        return true;
+    }
+
+    /** Leaves out the tombstones of merged sessions, which a cache may have kept from the buffer. */
+    private boolean addSuppressedSessions(String store) {
+        return addRows(
+                store, row -> BufferedUpdate.of(requireNonNull(row.value())).now() == null ? 0 : hashOfSession(row));
     }
 
     private boolean addOpenWindows(String store, RowKind kind) {

@@ -376,16 +376,14 @@ public final class NodeTime {
     /** Passes on the time by which the node emits or drops records, if it has one, with the name of its store. */
     void report(long taskTimeMs, long partitionTimeMs, IntSupplier depth, BiConsumer<String, OperatorTime> times) {
         if (timers != null) {
-            times.accept(
-                    timers,
-                    new OperatorTime(timerTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt(), OperatorTime.BY_ROW));
+            times.accept(timers, OperatorTime.byRow(timerTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt()));
         } else if (clock != null) {
             times.accept(
                     clock.store,
                     expiresRows()
-                            ? new OperatorTime(
-                                    streamTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt(), OperatorTime.BY_ROW)
-                            : new OperatorTime(clock.timeMs(), clock.newestMs(), depth.getAsInt(), clock.rule()));
+                            ? OperatorTime.byRow(streamTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt())
+                            : new OperatorTime(
+                                    clock.timeMs(), clock.newestMs(), depth.getAsInt(), clock.rule(), clock.dueMs()));
         }
     }
 

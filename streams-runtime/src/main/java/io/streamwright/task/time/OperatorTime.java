@@ -10,8 +10,9 @@ import java.util.Optional;
  * @param newestMs the highest timestamp from which that time derives
  * @param depth exceeds that of every such operator before it
  * @param rule a hash of how its results become due, or {@link #NO_RESULTS} if time only makes its input late
+ * @param dueMs when the result is due that the operator has announced, which for a suppression is its first; negative if there is none
  */
-public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
+public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long dueMs) {
     /** The name of the number of a task's operators. */
     public static final String COUNT = "cut/operators";
 
@@ -24,24 +25,37 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
     static final int NO_RESULTS = 0;
 
     /** The rule of timers and of a time to live, whose due times are in their rows. */
-    static final int BY_ROW = 2;
+    private static final int BY_ROW = 2;
 
     private static final String TIME = "cut/time/";
     private static final String NEWEST = "cut/newest/";
     private static final String KIND = "cut/kind/";
+    private static final String DUE = "cut/due/";
+
+    /** For an operator whose due times are in its rows. */
+    static OperatorTime byRow(long timeMs, long newestMs, int depth) {
+        return new OperatorTime(timeMs, newestMs, depth, BY_ROW, SavedTimes.NONE);
+    }
 
     public static Optional<OperatorTime> in(SavedTimes saved, String store) {
         long kind = saved.get(KIND + store);
         return kind == SavedTimes.NONE
                 ? Optional.empty()
                 : Optional.of(new OperatorTime(
-                        saved.get(TIME + store), saved.get(NEWEST + store), (int) (kind >> Integer.SIZE), (int) kind));
+                        saved.get(TIME + store),
+                        saved.get(NEWEST + store),
+                        (int) (kind >> Integer.SIZE),
+                        (int) kind,
+                        saved.get(DUE + store)));
     }
 
     void saveIn(SavedTimes saved, String store) {
         saved.put(TIME + store, timeMs);
         saved.put(NEWEST + store, newestMs);
         saved.put(KIND + store, ((long) depth << Integer.SIZE) | Integer.toUnsignedLong(rule));
+        if (dueMs >= 0) {
+            saved.put(DUE + store, dueMs);
+        }
     }
 
     public boolean emitsByTime() {

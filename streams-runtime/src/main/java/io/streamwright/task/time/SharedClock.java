@@ -271,7 +271,7 @@ final class SharedClock implements OperatorClock {
     }
 
     /** Returns the time at which a held result is due; {@link #NONE} if there is none. */
-    private long dueMs() {
+    long dueMs() {
         return newestMs < 0 || dueMs == null ? NONE : dueMs.applyAsLong(newestMs);
     }
 
