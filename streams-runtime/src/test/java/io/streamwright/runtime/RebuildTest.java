@@ -220,6 +220,26 @@ final class RebuildTest {
                 .allSatisfy(result -> assertThat(result.headers()).isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"cid, false", "bob, false", "cid, true", "bob, true"})
+    void rowLeavesAFilterWhileTheJoinBeforeItGainsAStore_outputGetsATombstone(String buyer, boolean filterGainsStore) {
+        run(builder ->
+                to("a", cityOf(builder, 1, Materialized.with(null, null)).filter((id, city) -> city.equals("rome"))));
+        assertThat(table("a")).isEqualTo("{o1=rome}");
+        harness.write("orders", "o1", "bob " + buyer);
+
+        run(builder -> {
+            KTable<String, String> inRome = cityOf(builder, 1, Materialized.as("city"))
+                    .filter(
+                            (id, city) -> city.equals("rome"),
+                            filterGainsStore ? Materialized.as("in-rome") : Materialized.with(null, null));
+            to("a", inRome);
+            inRome.groupBy((id, city) -> KeyValue.pair(city, id)).count(Materialized.as("counts"));
+        });
+
+        assertThat(table("a")).isEqualTo("{}");
+    }
+
     @Test
     void unnamedTableBehindAnotherIsRemoved_theOtherIsNotRebuilt() {
         UnaryOperator<KTable<String, String>> latest =

@@ -67,6 +67,11 @@ final class FillRouter implements Router {
     private Set<String> skipped = Set.of();
     private boolean passesGate;
 
+    /** Whether it comes from a racing table that has no old row for it. */
+    private boolean lacksOldRow;
+
+    private long deliveries;
+
     FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes, Optional<LookupWatch> lookups) {
         this.lookups = lookups;
         this.plan = plan;
@@ -179,6 +184,7 @@ final class FillRouter implements Router {
             String node,
             Record<@Nullable Object, @Nullable Object> record,
             Consumer<Record<@Nullable Object, @Nullable Object>> process) {
+        deliveries++;
         if (skipped.contains(node)) {
             return;
         }
@@ -190,8 +196,17 @@ final class FillRouter implements Router {
             deliverRacing(node, record, process);
         } else {
             lookups.ifPresent(watch -> watch.reached(node));
-            process.accept(record);
+            if (lacksOldRow && isTransformation(node)) {
+                deliverRacing(node, record, process);
+            } else {
+                process.accept(record);
+            }
         }
+    }
+
+    private boolean isTransformation(String node) {
+        TableOperator table = plan.tables().ofNode(node);
+        return table != null && table.kind() == TableOperator.Kind.TRANSFORMATION;
     }
 
     private boolean isClosed(String node, Record<@Nullable Object, @Nullable Object> update) {
@@ -239,21 +254,32 @@ final class FillRouter implements Router {
         });
     }
 
-    /** The table would keep the deletion of a row to itself that it does not have yet, although its outputs have that row. */
+    /**
+     * The table would keep the deletion of a row to itself that it does not have yet, although its outputs have that row. So would the
+     * filters behind it, which get no old value.
+     */
     private void deliverRacing(
             String node,
             Record<@Nullable Object, @Nullable Object> update,
             Consumer<Record<@Nullable Object, @Nullable Object>> process) {
-        ListedKeys<Object> store =
-                stores.keys(requireNonNull(plan.tables().ofNode(node)).store().orElseThrow());
+        Optional<ListedKeys<Object>> store =
+                requireNonNull(plan.tables().ofNode(node)).store().map(stores::keys);
         Object key = requireNonNull(update.key());
-        boolean wasAbsent = !store.lists(key);
-        process.accept(update);
-        if (wasAbsent) {
-            nodes.flushCache(node);
-            if (!store.lists(key)) {
+        if (store.filter(rows -> rows.lists(key)).isPresent()) {
+            process.accept(update);
+            return;
+        }
+        boolean outer = lacksOldRow;
+        long before = deliveries;
+        lacksOldRow = true;
+        try {
+            process.accept(update);
+            store.ifPresent(any -> nodes.flushCache(node));
+            if (store.map(rows -> !rows.lists(key)).orElse(deliveries == before)) {
                 nodes.forward(node, new Record<>(key, new Change<>(null, null), update.timestamp(), update.headers()));
             }
+        } finally {
+            lacksOldRow = outer;
         }
     }
 
