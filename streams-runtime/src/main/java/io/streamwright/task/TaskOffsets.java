@@ -61,12 +61,7 @@ final class TaskOffsets {
     }
 
     boolean anyKeeper(Predicate<OffsetKeeper> condition) {
-        for (OffsetKeeper keeper : keepers) {
-            if (condition.test(keeper)) {
-                return true;
-            }
-        }
-        return false;
+        return keepers.stream().anyMatch(condition);
     }
 
     /** Returns the offset of an input up to which the task's work is done. */

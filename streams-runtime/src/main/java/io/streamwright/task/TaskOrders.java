@@ -111,8 +111,7 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     /** Returns whether the mark needs a commit. */
-    @Override
-    public boolean needsCommit() {
+    boolean needsCommit() {
         return !saved.equals(mark());
     }
 
