@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
@@ -29,6 +30,9 @@ final class TransactionAudit {
     static final String OWNER = "a commit continues the last one of its task";
     static final String OFFSETS = "committed offsets never go back";
     static final String WATERMARKS = "committed watermarks never go back";
+
+    /** The manual gives instances about a minute to notice a skipped marker in the deployment topic. */
+    private static final long DEPLOYMENT_REPAIR_MS = 70_000;
 
     private final Predicate<Transaction> isOfTasks;
     private final Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -156,11 +160,20 @@ final class TransactionAudit {
     }
 
     void checkEnd() {
+        if (!isStable(DeploymentTopic.partitionOf(app.id()))) {
+            app.runFor(DEPLOYMENT_REPAIR_MS);
+        }
         checkMarkers();
         for (Partition partition : app.cluster().partitions()) {
             if (partition.stableOffset() < partition.endOffset()) {
                 throw new Violation(MARKERS, partition + " has no marker for offset " + partition.stableOffset());
             }
         }
+    }
+
+    private boolean isStable(TopicPartition name) {
+        return app.cluster().partitions().stream()
+                .filter(partition -> partition.name().equals(name))
+                .allMatch(partition -> partition.stableOffset() == partition.endOffset());
     }
 }
