@@ -59,6 +59,9 @@ interface Application extends AutoCloseable {
     /** Returns whether the inputs have all of their records, each in the partition of its key. */
     boolean hasWholeInputs();
 
+    /** Returns whether the inputs have been cleaned beyond the application's offsets. */
+    boolean hasLostUnreadInput();
+
     /** Writes records for which the code fails. */
     void breakRecords(Step step);
 

@@ -52,6 +52,7 @@ final class BaseTables {
     private int partitions;
     private long timeMs;
     private boolean isWhole = true;
+    private boolean hasLostUnread;
 
     // These two are part of the application's state, and go back with it.
     private List<Edit> edits = new ArrayList<>();
@@ -269,6 +270,7 @@ final class BaseTables {
     /** Lets compaction or retention remove the records that the application has consumed, or any. */
     void clean(Dice dice, boolean losesUnread) {
         isWhole = false;
+        hasLostUnread |= losesUnread;
         for (String topic : written.keySet()) {
             Map<TopicPartition, Long> ends = losesUnread ? endsOf(topic) : offsetsOf(topic);
             if (app.cluster().topics().describe(topic).orElseThrow().config().equals(compacted())) {
@@ -291,6 +293,10 @@ final class BaseTables {
     /** Returns whether the inputs have all of their records, each in the partition of its key. */
     boolean isWhole() {
         return isWhole;
+    }
+
+    boolean hasLostUnread() {
+        return hasLostUnread;
     }
 
     Set<String> topics() {

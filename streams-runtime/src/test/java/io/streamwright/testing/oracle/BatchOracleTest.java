@@ -205,6 +205,7 @@ final class BatchOracleTest {
         "a broker skips the marker at the end of a fill, 9100241",
         "a restore follows a rescale of a compacted input with markers, 9200549",
         "a broker skips the marker of a deployment, 9200528",
+        "a move follows the expiry of an unread tombstone, 362550543",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
             String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {

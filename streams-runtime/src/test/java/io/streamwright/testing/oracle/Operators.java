@@ -38,6 +38,8 @@ final class Operators {
     /** What the running command has told its user, which counts once the command is done. Null between commands. */
     private List<String> told;
 
+    private boolean hasNoChoice;
+
     /** One invocation. */
     interface Command {
         /** Returns the lines of its report. */
@@ -81,8 +83,9 @@ final class Operators {
             BooleanSupplier whenKilled,
             Runnable onSuccess) {
         Dice dice = choices.dice("user of " + step);
+        boolean acceptsLosses = dice.oneIn(3) || hasNoChoice;
         var answers = new Answers(
-                choices, app, user, dice.oneIn(3) && application.toleratesLosses() && !application.hasWholeInputs());
+                choices, app, user, acceptsLosses && application.toleratesLosses() && !application.hasWholeInputs());
         boolean isKilled = dice.oneIn(areCareful(choices) ? 2 : 3) && choices.takes(step + "-killed");
         var session = new Session(user, answers, command, isKilled ? dice.between(0, maxChanges) : Integer.MAX_VALUE);
         List<String> messages = new ArrayList<>();
@@ -99,6 +102,16 @@ final class Operators {
             answers.losses().forEach(question -> hear("the user accepts: " + question));
         }
         return isDone;
+    }
+
+    /** Runs a command whose user cannot do without it, and so accepts the losses that it names. */
+    boolean acceptingLosses(BooleanSupplier command) {
+        hasNoChoice = true;
+        try {
+            return command.getAsBoolean();
+        } finally {
+            hasNoChoice = false;
+        }
     }
 
     boolean haveAccepted(Question question) {

@@ -94,7 +94,8 @@ final class Repairs {
         save(step);
         app.removeSetting(StreamsConfig.SHADOW_OF_CONFIG);
         app.rename(ApplicationIds.afterMove(step));
-        if (!restore(step, Iterables.getLast(savepoints))) {
+        BooleanSupplier restore = () -> restore(step, Iterables.getLast(savepoints));
+        if (!(application.hasLostUnreadInput() ? operators.acceptingLosses(restore) : restore.getAsBoolean())) {
             throw new Violation(Operators.NOT_REFUSED, "a new savepoint is refused under another id");
         }
         return true;

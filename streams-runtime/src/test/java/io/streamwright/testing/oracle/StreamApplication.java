@@ -249,6 +249,11 @@ final class StreamApplication implements Application {
     }
 
     @Override
+    public boolean hasLostUnreadInput() {
+        return false;
+    }
+
+    @Override
     public void breakRecords(Step step) {
         shop.orElseThrow().setFixed(false);
         changeInput(step + "-failing");

@@ -359,6 +359,11 @@ final class TableApplication implements Application {
     }
 
     @Override
+    public boolean hasLostUnreadInput() {
+        return bases.hasLostUnread();
+    }
+
+    @Override
     public void breakRecords(Step step) {
         bugs.breakSome(step.name());
         bases.change(step.name(), Bugs::drawUnusual);
