@@ -235,9 +235,9 @@ public record StoreRecord(
         return shape.equals(EDITS);
     }
 
-    /** Returns whether an operator may keep its time in this window or session store. Stream joins do not. */
-    public boolean mayHaveClock() {
-        return !shape.equals(StoreRole.WITH_DUPLICATES);
+    /** Returns whether it keeps single records in windows, as a stream join does. No operator keeps its time in such a store. */
+    public boolean isOfStreamJoin() {
+        return shape.equals(StoreRole.WITH_DUPLICATES);
     }
 
     /** Returns whether it holds the windows or sessions of a DSL aggregation, which adds their definition to the shape. */

@@ -202,7 +202,7 @@ final class KeyMove<K, R> {
                 });
             }
         });
-        for (int partition = 0; partition < partitions() && store.mayHaveClock(); partition++) {
+        for (int partition = 0; partition < partitions() && !store.isOfStreamJoin(); partition++) {
             out.accept(windows.lastRecord(partition), partition);
         }
     }

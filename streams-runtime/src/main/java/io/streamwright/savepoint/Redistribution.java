@@ -270,7 +270,7 @@ final class Redistribution {
                 rows.targets().size());
         rows.windows(windows);
         windowsByStore.put(rows.placement().store(), windows);
-        for (int partition = 0; partition < rows.targets().size() && store.mayHaveClock(); partition++) {
+        for (int partition = 0; partition < rows.targets().size() && !store.isOfStreamJoin(); partition++) {
             rows.targets().get(partition).add(windows.lastRecord(partition));
         }
     }

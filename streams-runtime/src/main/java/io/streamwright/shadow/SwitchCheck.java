@@ -119,6 +119,7 @@ final class SwitchCheck {
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();
         new StateCheck(shadow, record, image.deployment(), own).ask(check);
+        new HeldCheck(original, shadow).askAboutJoins(outputs, image.deployment(), own, check);
         tables.forEach(new TableCheck(shadow, record, image.deployment(), own, check)::beforeCorrecting);
         if (!readCopies().isEmpty()) {
             ask(
@@ -239,9 +240,9 @@ final class SwitchCheck {
     List<String> whenAligned() {
         Set<String> uncorrected = Sets.difference(outputs, tables);
         new SkipCheck(original, shadow, record.beginning(), check).run(uncorrected);
-        new HeldCheck(original, shadow).ask(check);
         Deployment theirs = original.readImage().deployment();
         Deployment own = shadow.readImage().deployment();
+        new HeldCheck(original, shadow).askAtCut(check);
         new StateCheck(shadow, record, theirs, own).askAtCut(check);
         List<String> lines = new TableCheck(shadow, record, theirs, own, check).compare(uncorrected, postponed::add);
         check.conclude();

@@ -15,6 +15,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -60,6 +61,7 @@ abstract class SwitchFixture {
     SimulatedApp original;
     SimulatedApp shadow;
     Map<String, String> inputSettings = Map.of();
+    UnaryOperator<LogTopics> topicsOfTool = UnaryOperator.identity();
     boolean hasDeadLetters = true;
     int outputPartitions = 1;
     boolean isFixed;
@@ -88,7 +90,7 @@ abstract class SwitchFixture {
         shadow = original.addApplication("next", build(code), Map.of(StreamsConfig.SHADOW_OF_CONFIG, "app"));
         original.cluster().topics().create(new TopicSpec("in", 2, inputSettings));
         original.createTopic("out", outputPartitions);
-        List.of("other", "dead").forEach(topic -> original.createTopic(topic, 1));
+        List.of("other", "joined", "dead").forEach(topic -> original.createTopic(topic, 1));
         original.deploy(build(code));
         write(values);
     }
@@ -152,7 +154,7 @@ abstract class SwitchFixture {
                     if (method.equals("join")) {
                         throw new GroupMaxSizeReachedException("the group has members");
                     }
-                    return call.get();
+                    return method.equals("topics") ? topicsOfTool.apply(log.topics()) : call.get();
                 }));
         return ShadowSwitch.of(settings, ofRunning).withProgress(lines::add);
     }

@@ -1,8 +1,11 @@
 package io.streamwright.shadow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
@@ -14,6 +17,8 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
@@ -24,11 +29,18 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
+import io.streamwright.task.input.CommittedTime;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +165,55 @@ final class SwitchOfHeldRecordsTest extends SwitchFixture {
         startShadow(joining);
 
         assertAsks("other-windows", "may hold other records back");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"merge, join", "join, merge", "join beside the output, join", "join, two joins", "merge, routed join"})
+    void onlyOneSideHasAnInnerJoinBeforeAnOutput_asksBeforeTheCut(String ofOriginal, String ofShadow) {
+        startOriginal(combining(ofOriginal), 1);
+        original.write(List.of(new ProducerRecord<>("other", null, timestamp, "a", 10L)));
+        write(2);
+        startShadow(combining(ofShadow));
+
+        assertThatThrownBy(() -> tool().plan())
+                .hasMessageContainingAll("--accept other-windows", "stream joins before the outputs [out]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"join, renumbered join, 11", "merge, join beside the output, 10"})
+    void outputHasTheSameInnerJoinsOnBothSides_needsNoQuestion(String ofOriginal, String ofShadow, long last) {
+        startOriginal(combining(ofOriginal), 1);
+        startShadow(combining(ofShadow));
+
+        run(tool());
+        original.write(List.of(new ProducerRecord<>("other", null, timestamp, "a", 10L)));
+        original.runFor(3_000);
+
+        assertThat(values("out")).endsWith(last).doesNotHaveDuplicates();
+    }
+
+    private static Consumer<StreamsBuilder> combining(String how) {
+        return builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            KStream<String, Long> other = builder.stream("other");
+            UnaryOperator<KStream<String, Long>> join = left -> left.repartition(Repartitioned.numberOfPartitions(1))
+                    .join(other, Long::sum, JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofHours(1)));
+            KStream<String, Long> results = switch (how) {
+                case "merge" -> in.merge(other);
+                case "join", "routed join" -> join.apply(in);
+                case "renumbered join" -> join.apply(in.filter((key, value) -> true));
+                case "two joins" -> join.apply(join.apply(in));
+                default -> {
+                    join.apply(in).to("joined");
+                    yield in.merge(other);
+                }
+            };
+            if (how.startsWith("routed")) {
+                results.to((key, value, context) -> "out");
+            } else {
+                results.to("out");
+            }
+        };
     }
 
     @ParameterizedTest
@@ -308,6 +369,26 @@ final class SwitchOfHeldRecordsTest extends SwitchFixture {
         startShadow(code);
 
         assertAsks("other-windows", "too large");
+    }
+
+    @Test
+    void originalReportsNoChecksumLikeAnEarlierRelease_asks() {
+        startOriginal(pairs(in -> in), 1);
+        startShadow(builder -> builder.stream("in").to("out"));
+        UnaryOperator<Map<TopicPartition, OffsetAndMetadata>> withoutChecksums =
+                offsets -> new HashMap<>(Maps.transformValues(offsets, offset -> {
+                    CommittedTime time = CommittedTime.decode(offset.metadata());
+                    return time.saved().remove(HeldRecords.CHECKSUM) == null
+                            ? offset
+                            : new OffsetAndMetadata(offset.offset(), time.encode());
+                }));
+        topicsOfTool = topics -> Proxies.mapping(
+                LogTopics.class,
+                Proxies.mapping(LogTopics.class, topics, "committedOffsets", withoutChecksums),
+                "lastCommittedOffsets",
+                withoutChecksums);
+
+        assertAsks("other-windows", "an earlier release");
     }
 
     private static void keepWindows(StreamsBuilder builder) {

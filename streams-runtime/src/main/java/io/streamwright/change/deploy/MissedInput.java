@@ -7,7 +7,6 @@ import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
-import io.streamwright.topology.StoreRole;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,9 +42,7 @@ record MissedInput(
     Optional<String> conflict(String name, StoreRecord orphan) {
         StoreNode store = Objects.requireNonNull(topology.stores().get(name));
         // Records that only wait in a store do not become outdated.
-        if (!store.hasOwnChangelog()
-                || store.role().kind().pendingWork().isPresent()
-                || orphan.shape().equals(StoreRole.WITH_DUPLICATES)) {
+        if (!store.hasOwnChangelog() || store.role().kind().pendingWork().isPresent() || orphan.isOfStreamJoin()) {
             return Optional.empty();
         }
         String remedy = store.content().tableTopic().isPresent()

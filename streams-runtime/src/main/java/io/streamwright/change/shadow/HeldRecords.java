@@ -16,27 +16,23 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Confined to the task's thread.
  */
 public record HeldRecords(TaskAccess task, Blueprint topology) implements OffsetKeeper {
-    /** The name of the checksum, in the metadata of one of the task's inputs. Absent if it is 0, or the task is unrepeatable. */
+    /**
+     * The name of the checksum, in the metadata of the task's first input. It is 0 for the other inputs, and in an unrepeatable task, about
+     * which a switch asks anyway. It is absent if a store is the user's own implementation or the rows exceed a limit, and in earlier releases.
+     */
     public static final String CHECKSUM = "cut/held";
-
-    /** The name of an entry in its place, if a store is the user's own implementation or the rows exceed a limit. */
-    public static final String UNREAD = "cut/held-unread";
 
     /** The task's orders have added their entries already. */
     @Override
     public void save(TopicPartition input, SavedTimes saved) {
-        if (task.holds(Hold.EVENT_TIME)
-                && isAtRest(saved)
-                && saved.get(OperatorTime.UNREPEATABLE) == SavedTimes.NONE
+        if (!task.holds(Hold.EVENT_TIME) || !isAtRest(saved)) {
+            return;
+        }
+        if (saved.get(OperatorTime.UNREPEATABLE) == SavedTimes.NONE
                 && input.equals(Iterables.get(task.definition().inputs().keySet(), 0))) {
-            HeldChecksum.of(task, topology)
-                    .ifPresentOrElse(
-                            sum -> {
-                                if (sum != 0) {
-                                    saved.put(CHECKSUM, sum);
-                                }
-                            },
-                            () -> saved.put(UNREAD, 1));
+            HeldChecksum.of(task, topology).ifPresent(sum -> saved.put(CHECKSUM, sum));
+        } else {
+            saved.put(CHECKSUM, 0);
         }
     }
 
