@@ -176,10 +176,9 @@ final class RebuildLookupsTest {
     private void writeUncountedOrder() {
         write("orders", "a", 100);
         app.start();
-        app.runUntil(
-                "the order is stored",
-                () -> app.committedRecords("app-orders-changelog").size() == 4);
+        app.interruptWhen(() -> app.committedRecords("app-orders-changelog").size() == 4);
         app.stop(true);
+        assertThat(app.committedRecords("app-counts-changelog")).noneMatch(row -> row.timestamp() == 100);
     }
 
     private void run(String store, Reader reader) {
