@@ -176,7 +176,7 @@ final class RecordPipeline implements TransactionParticipant {
                         && inputs.mayProcess(nowMs)
                         && (tables == null || tables.mayProcess()))
                 || punctuations.untilWallClockMs() == 0
-                || orders.needsCommit();
+                || offsets.anyKeeper(OffsetKeeper::needsCommit);
     }
 
     /**
@@ -203,7 +203,7 @@ final class RecordPipeline implements TransactionParticipant {
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
-        if (commitsStart || orders.needsCommit()) {
+        if (commitsStart || offsets.anyKeeper(OffsetKeeper::needsCommit)) {
             commitsStart = false;
             context.requestCommit();
         }

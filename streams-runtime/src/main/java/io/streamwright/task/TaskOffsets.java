@@ -61,7 +61,12 @@ final class TaskOffsets {
     }
 
     boolean anyKeeper(Predicate<OffsetKeeper> condition) {
-        return keepers.stream().anyMatch(condition);
+        for (OffsetKeeper keeper : keepers) {
+            if (condition.test(keeper)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the offset of an input up to which the task's work is done. */

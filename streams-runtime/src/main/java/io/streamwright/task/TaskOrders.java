@@ -111,7 +111,8 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     /** Returns whether the mark needs a commit. */
-    boolean needsCommit() {
+    @Override
+    public boolean needsCommit() {
         return !saved.equals(mark());
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -43,7 +44,9 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.state.Stores;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetGap;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.testing.Warnings;
 import io.streamwright.topology.Blueprint;
 import java.io.IOException;
@@ -401,6 +404,34 @@ final class CompactedInputTest {
                 harness.log(), "stableOffsets|endOffsets", (partition, end) -> hasMarkers ? end : (Long) end - 1);
 
         assertThat(warningsAtGap(log, 1)).hasSize(warnings);
+    }
+
+    @Test
+    @Tag("slow")
+    void gapWasCheckedWhileIdleAndReadRecordsAreCompacted_nextStartDoesNotWarn() throws InterruptedException {
+        topology = sumOfStream();
+        run();
+        harness.write("in", "bob", "3");
+        harness.write("in", "bob", "4");
+        failsChecks = true;
+        run();
+        failsChecks = false;
+        assertThat(hasCommittedGap()).isTrue();
+        try (StreamsApp app = harness.app(topology, harness.settings())) {
+            app.start();
+            await().until(() -> !hasCommittedGap());
+        }
+
+        removed.addAll(Set.of(2L, 4L));
+
+        assertThat(Warnings.of(InputWatch.class, () -> assertThatNoException().isThrownBy(this::run)))
+                .isEmpty();
+    }
+
+    private boolean hasCommittedGap() {
+        return harness.log().topics().lastCommittedOffsets("app").values().stream()
+                .anyMatch(offset ->
+                        CommittedTime.decode(offset.metadata()).saved().get("gap/in-0//offset") != SavedTimes.NONE);
     }
 
     @Test

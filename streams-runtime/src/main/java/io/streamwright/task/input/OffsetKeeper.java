@@ -12,6 +12,11 @@ public interface OffsetKeeper {
     /** Returns to the last commit, to which the queues have been reset. */
     void restore(SavedTimes committed);
 
+    /** Returns whether its state must be committed even if the task has no other work. Called in each turn. */
+    default boolean needsCommit() {
+        return false;
+    }
+
     /** Returns the offset below which it has finished with the records of an input. */
     default long offsetOf(InputQueue queue) {
         return queue.consumedOffset();

@@ -1,11 +1,14 @@
 package io.streamwright.task.input;
 
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Commits the gaps whose checks have not finished with the offsets that pass them. After a crash, no task would meet them again.
+ *
+ * <p>A finished check needs a commit too. Repeated later, it would count records as lost that were compacted after the task had read them.
  *
  * <p>Confined to the task's thread.
  */
@@ -18,6 +21,10 @@ public final class PendingGaps implements OffsetKeeper {
     private final GapChecks checks;
     private final InputQueues queues;
     private final Set<String> stores;
+
+    /** The gaps in the latest offsets, whether those are committed or on their way. */
+    private final Set<OffsetGap> inOffsets = new LinkedHashSet<>();
+
     private boolean hasResumedChecks;
 
     public PendingGaps(GapChecks checks, InputQueues queues, Set<String> stores) {
@@ -28,7 +35,9 @@ public final class PendingGaps implements OffsetKeeper {
 
     @Override
     public void save(TopicPartition input, SavedTimes saved) {
+        inOffsets.removeIf(gap -> gap.partition().equals(input));
         for (OffsetGap gap : checks.pendingIn(input)) {
+            inOffsets.add(gap);
             String name = nameOf(input, gap.load().map(OffsetGap.Load::store));
             saved.put(name + OFFSET, gap.offset());
             saved.put(name + AGE, gap.ageMs());
@@ -41,27 +50,35 @@ public final class PendingGaps implements OffsetKeeper {
 
     @Override
     public void restore(SavedTimes committed) {
-        if (hasResumedChecks) {
-            return;
-        }
-        hasResumedChecks = true;
+        inOffsets.clear();
         for (InputQueue queue : queues.all()) {
-            resumeCheck(queue, Optional.empty(), committed);
-            stores.forEach(store -> resumeCheck(queue, Optional.of(store), committed));
+            read(queue, Optional.empty(), committed);
+            stores.forEach(store -> read(queue, Optional.of(store), committed));
+        }
+        if (!hasResumedChecks) {
+            hasResumedChecks = true;
+            inOffsets.forEach(checks::found);
         }
     }
 
-    private void resumeCheck(InputQueue queue, Optional<String> loadedStore, SavedTimes committed) {
+    private void read(InputQueue queue, Optional<String> loadedStore, SavedTimes committed) {
         String name = nameOf(queue.partition(), loadedStore);
         long offset = committed.get(name + OFFSET, Long.MAX_VALUE);
         if (offset < queue.consumedOffset()) {
-            checks.found(new OffsetGap(
+            inOffsets.add(new OffsetGap(
                     queue.partition(),
                     offset,
                     committed.get(name + AGE),
                     committed.get(name + MARKERS) != SavedTimes.NONE,
                     loadedStore.map(store -> new OffsetGap.Load(store, committed.get(name + LOAD_END)))));
         }
+    }
+
+    @Override
+    public boolean needsCommit() {
+        return !inOffsets.isEmpty()
+                && inOffsets.stream()
+                        .anyMatch(gap -> !checks.pendingIn(gap.partition()).contains(gap));
     }
 
     private static String nameOf(TopicPartition input, Optional<String> loadedStore) {

@@ -71,7 +71,7 @@ final class PlantedDefectTest {
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
                 new Case(
-                        Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 19),
+                        Defect.NO_SECOND_READING, Lifetime.RESULTS, "LIFETIME,STREAMS,BACKUPS,BACKLOGS,GOING_BACK", 30),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, Lifetime.RESULTS, "LIFETIME,STREAMS,SWITCHES", 25),
                 new Case(
                         Defect.RESUMED_BEFORE_ALL_ARE_LIVE,
@@ -122,7 +122,7 @@ final class PlantedDefectTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "WRITES_NOT_FORWARDED, STREAM_SUM, 13",
-        "AGGREGATIONS_START_EMPTY, COUNT, 12",
+        "AGGREGATIONS_START_EMPTY, COUNT, 27",
         "FOREIGN_KEY_JOINS_START_EMPTY, FOREIGN_KEY_JOIN, 524"
     })
     void mechanismTakenOut_makesATableWrong(
