@@ -5,6 +5,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.ShadowTopics;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.acl.AclOperation;
  */
 record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployment own, Preflight check) {
     static final String UNCORRECTED = "uncorrected";
+
+    private static final String RISK = ". If each key may keep its row until it changes";
 
     /** The outputs are silent during a comparison. This many records take about a second. */
     private static final long MAX_COMPARED_RECORDS = 200_000;
@@ -66,10 +70,11 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     /** Checks the outputs that are not corrected, while neither side writes. Returns the lines to report. */
     List<String> compare(Set<String> outputs, Consumer<PostponedComparison> postpone) {
         List<String> lines = new ArrayList<>();
+        askAboutUnknownTopics();
         long left = MAX_COMPARED_RECORDS;
         // A new output has a warning of its own.
         for (String output :
-                Sets.filter(outputs, name -> described(own, name).isPresent() && !shadow.isUnwritten(name))) {
+                Sets.filter(outputs, name -> !described(own, name).isEmpty() && !shadow.isUnwritten(name))) {
             Optional<String> gap = gapInCopy(output);
             Optional<String> doubt = doubtAbout(output);
             Optional<String> obstacle = obstacleToComparing(output);
@@ -108,6 +113,22 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         return lines;
     }
 
+    /** A topic that user code chooses has no copy until the shadow writes it, so nothing names those that only the original has written. */
+    private void askAboutUnknownTopics() {
+        List<TableOutput> before = choosingTopics(theirs);
+        List<TableOutput> after = choosingTopics(own);
+        if (!before.isEmpty()
+                && !after.isEmpty()
+                && (!waysOf(before).equals(waysOf(after))
+                        || Stream.concat(before.stream(), after.stream()).anyMatch(TableOutput::isOutdated))) {
+            check.ask(
+                    UNCORRECTED,
+                    Set.of(),
+                    "the topics that user code chooses for a table may keep outdated rows: its operators have changed, and --correct reaches only the topics that the shadow has written"
+                            + RISK);
+        }
+    }
+
     static String warningOf(String output, TableCorrection.Differences rows) {
         return "WARNING: " + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows);
     }
@@ -120,19 +141,23 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     /** Returns why the shadow may have changed rows without writing them to its copy. */
     private Optional<String> gapInCopy(String output) {
-        return described(own, output).flatMap(table -> {
-            if (table.isOutdated()) {
-                return Optional.of("a deployment has changed its rows without writing them");
-            }
-            Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
-            if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
-                return Optional.of("the shadow's savepoint was edited");
-            }
-            return record.beginning().skipsInput() && hasOtherOperators(output)
-                    ? Optional.of(
-                            "the shadow has other operators or windows, which the rows from before its beginning may not have passed")
-                    : Optional.empty();
-        });
+        return described(own, output).stream()
+                .flatMap(table -> gapInCopy(output, table).stream())
+                .findFirst();
+    }
+
+    private Optional<String> gapInCopy(String output, TableOutput table) {
+        if (table.isOutdated()) {
+            return Optional.of("a deployment has changed its rows without writing them");
+        }
+        Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
+        if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
+            return Optional.of("the shadow's savepoint was edited");
+        }
+        return record.beginning().skipsInput() && hasOtherOperators(output)
+                ? Optional.of(
+                        "the shadow has other operators or windows, which the rows from before its beginning may not have passed")
+                : Optional.empty();
     }
 
     private Optional<String> doubtAbout(String output) {
@@ -140,7 +165,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
             return Optional.of(
                     "the original has not finished correcting it after a restore or rebuild, which it does once it has caught up");
         }
-        if (described(theirs, output).filter(TableOutput::isOutdated).isPresent()) {
+        if (described(theirs, output).stream().anyMatch(TableOutput::isOutdated)) {
             return Optional.of("a deployment of the original has left it outdated");
         }
         return hasOtherOperators(output)
@@ -161,19 +186,45 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         && store.outputs().contains(output))
                 .map(StoreRecord::shape)
                 .collect(Collectors.toSet());
-        return described(side, output).map(table -> List.of(table.operators(), table.keyFormat(), windows));
+        return Optional.of(described(side, output))
+                .filter(tables -> !tables.isEmpty())
+                .map(tables -> List.of(waysOf(tables), windows));
+    }
+
+    private static Set<List<String>> waysOf(List<TableOutput> tables) {
+        return tables.stream()
+                .map(table -> List.of(table.operators(), table.keyFormat()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the table whose sink names an output. If no sink does, it may have the rows of each table that chooses its topics. */
+    private List<TableOutput> described(Deployment side, String output) {
+        List<TableOutput> named = tablesOf(side, output::equals).toList();
+        return !named.isEmpty() || namedOutputs(side).contains(output) ? named : choosingTopics(side);
+    }
+
+    private List<TableOutput> choosingTopics(Deployment side) {
+        return tablesOf(side, Predicate.not(namedOutputs(side)::contains))
+                .filter(table -> table.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED)))
+                .toList();
+    }
+
+    private Stream<TableOutput> tablesOf(Deployment side, Predicate<String> outputs) {
+        return side.outputs().orElse(Map.of()).entrySet().stream()
+                .filter(entry -> outputs.test(declaredName(entry.getKey())))
+                .map(Map.Entry::getValue)
+                .filter(TableOutput::isWritten);
+    }
+
+    private Set<String> namedOutputs(Deployment side) {
+        return side.topics().map(RecordedTopics::outputs).orElse(Set.of()).stream()
+                .map(this::declaredName)
+                .collect(Collectors.toSet());
     }
 
     /** An output that the topology reads is recorded under the name of its copy. */
-    private Optional<TableOutput> described(Deployment side, String output) {
-        Map<String, TableOutput> all = side.outputs().orElse(Map.of());
-        return Stream.of(
-                        output,
-                        new ShadowTopics(shadow.id()).copyOf(output),
-                        new ShadowTopics(record.original()).copyOf(output))
-                .flatMap(name -> Stream.ofNullable(all.get(name)))
-                .filter(TableOutput::isWritten)
-                .findFirst();
+    private String declaredName(String topic) {
+        return new ShadowTopics(record.original()).declaredName(new ShadowTopics(shadow.id()).declaredName(topic));
     }
 
     private long recordsToCompare(String output) {
@@ -190,17 +241,14 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         if (!access.missingAcls().isEmpty()) {
             return Optional.of("this user lacks READ on it");
         }
-        return described(own, output)
-                .flatMap(TableOutput::obstacle)
+        return described(own, output).stream()
+                .flatMap(table -> table.obstacle().stream())
                 .filter(TableOutput.Obstacle.SHARED::equals)
+                .findAny()
                 .map(any -> "several branches write it, whose order decides a key's last value");
     }
 
     private void ask(String output, String cause) {
-        check.ask(
-                UNCORRECTED,
-                Set.of(),
-                "output " + output + " may keep outdated rows: " + cause
-                        + ". If each key may keep its row until it changes");
+        check.ask(UNCORRECTED, Set.of(), "output " + output + " may keep outdated rows: " + cause + RISK);
     }
 }

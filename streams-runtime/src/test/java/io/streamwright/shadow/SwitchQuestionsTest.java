@@ -472,6 +472,43 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void tableChoosesItsTopic_asksIfANewFilterDropsARow(boolean hasSavepoint, boolean filters) {
+        Function<Boolean, Consumer<StreamsBuilder>> code = isFiltered -> builder -> {
+            KTable<String, Long> sums = sumsOf(builder.stream("in"));
+            (isFiltered ? sums.filter((key, sum) -> sum < 100) : sums)
+                    .toStream()
+                    .to((key, sum, context) -> "out");
+        };
+        startOriginal(code.apply(false), 111);
+        if (hasSavepoint) {
+            restore(save());
+        }
+        startShadow(code.apply(filters));
+
+        if (filters) {
+            assertAsks("uncorrected", "the topics that user code chooses");
+        } else {
+            run(tool());
+            assertThat(lines).noneMatch(line -> line.contains("WARNING"));
+        }
+    }
+
+    @Test
+    void tableChoosesItsTopicAndHasOtherRows_warns() {
+        Function<Long, Consumer<StreamsBuilder>> code =
+                factor -> builder -> sumsOf(builder.<String, Long>stream("in").mapValues(value -> factor * value))
+                        .toStream()
+                        .to((key, sum, context) -> "out");
+        startOriginal(code.apply(1L), 111);
+        startShadow(code.apply(2L));
+
+        run(tool());
+
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {12, 40})
     void finalWindowsExceedTheOffsetMetadata_eachIsEmittedOnceWithoutAQuestion(int count) {
         Consumer<StreamsBuilder> code = builder -> {
