@@ -47,7 +47,7 @@ final class SwitchCheck {
     private final ShadowTopics names;
     private final Preflight check;
     private final Set<String> outputs;
-    private final Set<String> namedAsNew = new HashSet<>();
+    private final Set<String> givenWarnings = new HashSet<>();
     private final List<PostponedComparison> postponed = new ArrayList<>();
 
     SwitchCheck(Party original, Party shadow, ShadowRecord record, SwitchOptions options) {
@@ -162,7 +162,8 @@ final class SwitchCheck {
 
     private List<String> warnings(Deployment recorded, Deployment own) {
         Optional<RecordedTopics> ofOriginal = recorded.topics();
-        List<String> lines = new ArrayList<>(warningsOfNewOutputs());
+        List<String> lines =
+                new ArrayList<>(warningsOfNewOutputs(new TableCheck(shadow, record, recorded, own, check)));
         Sets.filter(tables, table -> !shadow.isUnwritten(table))
                 .forEach(
                         table -> lines.add(
@@ -187,15 +188,11 @@ final class SwitchCheck {
         return Lists.transform(lines, line -> "WARNING: " + line);
     }
 
-    /** Names each output once. A copy can get its first records during the switch. */
-    private List<String> warningsOfNewOutputs() {
+    /** Gives each warning once. A copy can get its first records during the switch. */
+    private List<String> warningsOfNewOutputs(TableCheck rows) {
         List<String> lines = new ArrayList<>();
-        for (String output : Sets.difference(outputs, tables)) {
-            if (shadow.isUnwritten(output) && !shadow.isUnwritten(names.copyOf(output)) && namedAsNew.add(output)) {
-                lines.add("output " + output
-                        + " is empty, and the results so far stay in its copy. If it is a table, use --correct "
-                        + output);
-            }
+        for (String output : Sets.filter(Sets.difference(outputs, tables), shadow::isUnwritten)) {
+            rows.warningOfNew(output).filter(givenWarnings::add).ifPresent(lines::add);
         }
         return lines;
     }
@@ -244,9 +241,10 @@ final class SwitchCheck {
         Deployment own = shadow.readImage().deployment();
         new HeldCheck(original, shadow).askAtCut(check);
         new StateCheck(shadow, record, theirs, own).askAtCut(check);
-        List<String> lines = new TableCheck(shadow, record, theirs, own, check).compare(uncorrected, postponed::add);
+        var rows = new TableCheck(shadow, record, theirs, own, check);
+        List<String> lines = rows.compare(uncorrected, postponed::add);
         check.conclude();
-        Stream<String> warnings = Stream.concat(warningsOfNewOutputs().stream(), check.answered().stream());
+        Stream<String> warnings = Stream.concat(warningsOfNewOutputs(rows).stream(), check.answered().stream());
         return Stream.concat(lines.stream(), warnings.map(line -> "WARNING: " + line))
                 .toList();
     }

@@ -129,6 +129,17 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         }
     }
 
+    /** Returns what the consumers of an empty output will lack. */
+    Optional<String> warningOfNew(String output) {
+        if (!shadow.isUnwritten(new ShadowTopics(shadow.id()).copyOf(output))) {
+            return Optional.of("output " + output
+                    + " is empty, and the results so far stay in its copy. If it is a table, use --correct " + output);
+        }
+        return gapInCopy(output)
+                .map(gap -> "output " + output + " is empty, and will lack each row until it changes: " + gap + ". "
+                        + TableOutput.remedy(output));
+    }
+
     static String warningOf(String output, TableCorrection.Differences rows) {
         return "WARNING: " + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows);
     }

@@ -508,6 +508,23 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
     }
 
+    @Test
+    void newOutputAndItsCopyLackTheRowsOfASavepoint_warnsBeforeTheCut() {
+        startOriginal(sums(in -> in), 111);
+        restore(save());
+        startShadow(builder -> {
+            KStream<String, Long> sums = sumsOf(builder.stream("in")).toStream();
+            sums.to("out");
+            sums.to("other");
+        });
+
+        assertThat(tool().plan())
+                .filteredOn(line -> line.startsWith("WARNING"))
+                .singleElement()
+                .asString()
+                .contains("output other is empty, and will lack each row until it changes");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {12, 40})
     void finalWindowsExceedTheOffsetMetadata_eachIsEmittedOnceWithoutAQuestion(int count) {
