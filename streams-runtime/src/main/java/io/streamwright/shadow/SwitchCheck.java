@@ -169,10 +169,14 @@ final class SwitchCheck {
                         table -> lines.add(
                                 "--correct deletes the keys of " + table
                                         + " that the shadow lacks, also those of other producers. If it has any, stop here and leave it out"));
+        // A copy outlasts the version of the shadow that has written it.
+        Set<String> written =
+                own.topics().map(topics -> declared(topics.outputs())).orElse(outputs);
         ofOriginal
-                .map(topics -> Sets.difference(declared(topics.outputs()), outputs))
+                .map(topics -> Sets.difference(declared(topics.outputs()), written))
                 .filter(dropped -> !dropped.isEmpty())
-                .ifPresent(dropped -> lines.add("the shadow does not write the original's outputs " + dropped));
+                .ifPresent(dropped -> lines.add("the shadow does not write the original's outputs " + dropped
+                        + ", unless its code chooses them for each record"));
         ofOriginal
                 .flatMap(theirs -> own.topics()
                         .map(ours -> Sets.symmetricDifference(declared(theirs.inputs()), declared(ours.inputs()))))

@@ -526,6 +526,24 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shadowDropsAnOutput_warnsAlsoIfItsFormerVersionHasLeftACopy(boolean hasCopy) {
+        Consumer<StreamsBuilder> both = builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            sumsOf(in).toStream().to("out");
+            in.to("other");
+        };
+        startOriginal(both, 111);
+        if (hasCopy) {
+            startShadow(both);
+            shadow.stop(false);
+        }
+        startShadow(sums(in -> in));
+
+        assertThat(tool().plan()).anyMatch(line -> line.contains("does not write the original's outputs [other]"));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {12, 40})
     void finalWindowsExceedTheOffsetMetadata_eachIsEmittedOnceWithoutAQuestion(int count) {
         Consumer<StreamsBuilder> code = builder -> {
