@@ -36,6 +36,9 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     private static final String RISK = ". If each key may keep its row until it changes";
 
+    /** A correction would give the consumers of events tombstones and repeats. */
+    private static final String CORRECT = ". Name it with --correct, unless its consumers take its records for events";
+
     /** The outputs are silent during a comparison. This many records take about a second. */
     private static final long MAX_COMPARED_RECORDS = 200_000;
     /** Opening a reader takes as long as reading this many. */
@@ -91,15 +94,15 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 left -= records;
                 TableCorrection.Differences rows = comparison.count();
                 if (rows.exist()) {
-                    doubt.or(() -> Optional.of("no update will remove the keys that the shadow lacks")
+                    doubt.or(() -> Optional.of(
+                                            "no update will remove the keys that the shadow lacks (with unchanged code, those of updates that its caches have merged)")
                                     .filter(any -> rows.surplus() > 0))
                             .ifPresentOrElse(
-                                    cause ->
-                                            ask(output, cause + ", and there are " + rows + ". Name it with --correct"),
+                                    cause -> ask(output, cause + ", and there are " + rows + CORRECT),
                                     () -> lines.add(warningOf(output, rows)));
                 }
             } else if (doubt.isPresent()) {
-                ask(output, doubt.get() + ". Name it with --correct");
+                ask(output, doubt.get() + CORRECT);
             } else if (obstacle.isPresent()) {
                 lines.add(notCompared(output, obstacle.get()));
             } else {

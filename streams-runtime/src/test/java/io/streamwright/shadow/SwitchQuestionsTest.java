@@ -543,6 +543,19 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertThat(tool().plan()).anyMatch(line -> line.contains("does not write the original's outputs [other]"));
     }
 
+    @Test
+    void cacheOfTheShadowSkipsAnAlert_questionAdvisesNoCorrectionOfEvents() {
+        Consumer<StreamsBuilder> code = builder -> sumsOf(builder.stream("in"))
+                .toStream()
+                .filter((key, sum) -> sum == 1)
+                .to("out");
+        startOriginal(code, 1);
+        write(10);
+        startShadow(code);
+
+        assertAsks("uncorrected", "with unchanged code", "unless its consumers take its records for events");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {12, 40})
     void finalWindowsExceedTheOffsetMetadata_eachIsEmittedOnceWithoutAQuestion(int count) {
