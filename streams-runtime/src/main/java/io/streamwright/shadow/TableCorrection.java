@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.PeekingIterator;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
@@ -47,6 +48,7 @@ final class TableCorrection {
     private long changed;
     private long surplus;
     private long undecided;
+    private long moved;
 
     TableCorrection(Party shadow, ShadowRecord.Beginning beginning, String output) {
         this.shadow = shadow;
@@ -86,6 +88,11 @@ final class TableCorrection {
                     "WARNING: " + undecided + " rows of " + output
                             + " stay as the original has written them. The shadow has not changed them since its savepoint, and their values of that time may be compacted or deleted");
         }
+        if (moved > 0) {
+            progress.accept("WARNING: " + moved + " keys of " + output
+                    + " keep an older row in another partition, with which a consumer may end. "
+                    + TableOutput.remedy(output));
+        }
     }
 
     private Differences compare(Map<TopicPartition, Long> ends, Consumer<Fingerprint> writes) {
@@ -95,7 +102,7 @@ final class TableCorrection {
             for (PeekingIterator<Fingerprint> keys = Iterators.peekingIterator(byKey.sorted()); keys.hasNext(); ) {
                 decideNext(keys, knowsFirstRows, writes);
             }
-            return new Differences(changed, surplus, undecided);
+            return new Differences(changed, surplus, undecided, moved);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -154,6 +161,12 @@ final class TableCorrection {
                 .mapToLong(print -> print.place().timestamp())
                 .reduce(0, Math::max);
         boolean isDeleted = wanted.values().stream().allMatch(print -> print.value() == Fingerprint.ABSENT);
+        // A tombstone in the former partition could be read last too.
+        if (!isDeleted
+                && Maps.filterKeys(present, partition -> !wanted.containsKey(partition)).values().stream()
+                        .anyMatch(print -> print.value() != Fingerprint.ABSENT)) {
+            moved++;
+        }
         (isDeleted ? present : wanted).forEach((partition, source) -> {
             long value = isDeleted ? Fingerprint.ABSENT : source.value();
             Fingerprint now = present.get(partition);
@@ -232,7 +245,7 @@ final class TableCorrection {
     }
 
     /** The rows in which an output differs from the shadow's table. */
-    record Differences(long changed, long surplus, long undecided) {
+    record Differences(long changed, long surplus, long undecided, long moved) {
         boolean exist() {
             return changed + surplus + undecided > 0;
         }
@@ -240,7 +253,10 @@ final class TableCorrection {
         @Override
         public String toString() {
             return changed + " keys to update and " + surplus + " keys to delete"
-                    + (undecided == 0 ? "" : ", beside " + undecided + " that only the original has written");
+                    + (undecided == 0 ? "" : ", beside " + undecided + " that only the original has written")
+                    + (moved == 0
+                            ? ""
+                            : " (" + moved + " keys have a row in another partition, which no correction removes)");
         }
     }
 }

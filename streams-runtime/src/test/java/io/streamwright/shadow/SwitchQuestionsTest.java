@@ -10,6 +10,7 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.savepoint.RestoreOptions;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -554,6 +556,22 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startShadow(code);
 
         assertAsks("uncorrected", "with unchanged code", "unless its consumers take its records for events");
+    }
+
+    @Test
+    void shadowWritesAKeyToAnotherPartition_correctionWarnsOfTheRowThatStays() {
+        outputPartitions = 2;
+        Function<Integer, Consumer<StreamsBuilder>> code = partition -> builder -> sumsOf(builder.stream("in"))
+                .toStream()
+                .to("out", Produced.streamPartitioner((topic, key, sum, count) -> Optional.of(Set.of(partition))));
+        startOriginal(code.apply(0), 111);
+        startShadow(code.apply(1));
+        ShadowSwitch correcting = tool().correcting(Set.of("out"));
+
+        assertThat(correcting.plan()).anyMatch(line -> line.contains("1 keys have a row in another partition"));
+        run(correcting);
+
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: 1 keys of out keep an older row"));
     }
 
     @ParameterizedTest
