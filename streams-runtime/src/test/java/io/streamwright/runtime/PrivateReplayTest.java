@@ -49,9 +49,11 @@ import io.streamwright.sink.SinkPosition;
 import io.streamwright.sink.SinkSystem;
 import io.streamwright.sink.SinkWriter;
 import io.streamwright.sink.TransactionalSink;
+import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.InMemorySink;
+import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -260,6 +262,72 @@ final class PrivateReplayTest {
         public void emitPending() {
             held.forEach(context()::forward);
             held.clear();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void streamIsMergedWithItsCountIntoATable_supersededRowStillUpdatesTheCount(boolean isCached)
+            throws InterruptedException {
+        KStream<String, String> rows = builder.stream("rows", Consumed.with(Serdes.String(), picky));
+        KStream<String, String> first = rows.mapValues(value -> value);
+        Materialized<String, Long, KeyValueStore<Bytes, byte[]>> counts = Materialized.as("counts");
+        KStream<String, String> merged = first.merge(rows.groupByKey()
+                .count(isCached ? counts : counts.withCachingDisabled())
+                .toStream()
+                .mapValues(count -> count + " rows"));
+        merged.toTable(Materialized.as("table")).toStream().to("out");
+        merged.selectKey((key, value) -> "saw " + value).to("in");
+        harness.write("rows", "ann", "bad", "ann", "new");
+        assertThat(run()).isEqualTo(Map.of("ann", "1 rows"));
+
+        assertThat(fixAndReplay()).isOne();
+        List<String> logged = warningsOfARun();
+
+        assertThat(run()).isEqualTo(Map.of("ann", "2 rows"));
+        assertThat(harness.read("out")).noneMatch(row -> row.contains("bad"));
+        assertThat(harness.read("in")).anyMatch(event -> event.startsWith("saw bad"));
+        assertThat(logged).singleElement().asString().contains("[counts]", "tables [table] and topics [out]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void processorStoresRowsForItsTable_warnsOfTheTableOnlyIfTheRowIsSuperseded(boolean isSuperseded)
+            throws InterruptedException {
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.String()));
+        builder.stream("rows", Consumed.with(Serdes.String(), picky))
+                .process(UntilFlush::new, "held")
+                .toTable(Materialized.as("table"))
+                .toStream()
+                .to("out");
+        harness.write("rows", "ann", "bad", isSuperseded ? "ann" : "bob", "new", "flush", "");
+        run();
+
+        isFixed = true;
+        assertThat(DeadLetterQueue.of(settings).accepting("unordered-rows").replay(any -> true))
+                .isOne();
+        List<String> logged = warningsOfARun();
+        harness.write("rows", "flush", "");
+
+        assertThat(run()).containsEntry("ann", "bad");
+        assertThat(logged)
+                .hasSize(isSuperseded ? 1 : 0)
+                .allSatisfy(line -> assertThat(line).contains("[held]", "tables [table] and topics [out]"));
+    }
+
+    private static final class UntilFlush extends ContextualProcessor<String, String, String, String> {
+        @Override
+        public void process(Record<String, String> record) {
+            KeyValueStore<String, String> held = context().getStateStore("held");
+            if (!record.key().equals("flush")) {
+                held.put(record.key(), record.value());
+                return;
+            }
+            try (KeyValueIterator<String, String> rows = held.all()) {
+                rows.forEachRemaining(
+                        row -> context().forward(record.withKey(row.key).withValue(row.value)));
+            }
         }
     }
 
@@ -706,6 +774,12 @@ final class PrivateReplayTest {
                         new String(record.key(), UTF_8),
                         (key, old) -> record.value() == null ? null : new String(record.value(), UTF_8)));
         return rows;
+    }
+
+    private List<String> warningsOfARun() {
+        return Warnings.of(
+                "io.streamwright.change.replay.TaskSkips",
+                () -> assertThatCode(this::run).doesNotThrowAnyException());
     }
 
     private long fixAndReplay() {

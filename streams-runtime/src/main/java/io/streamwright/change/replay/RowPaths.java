@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ final class RowPaths {
     private final Map<String, Map<String, String>> descriptions = new ConcurrentHashMap<>();
     private final Map<String, List<String>> stateful = new ConcurrentHashMap<>();
     private final Set<String> keepers = new HashSet<>();
+    private final Set<String> streamsOfTables;
 
     /**
      * The way from a node to such tables.
@@ -58,6 +61,15 @@ final class RowPaths {
             boolean hasOtherUses,
             Map<String, Boolean> stores) {}
 
+    /**
+     * The way on which an outdated row still affects the tables that it is kept from.
+     *
+     * @param stores those of the aggregations and user's processors that get the row, and whose results reach a gate
+     * @param tables the stores of the tables that those results reach through a gate
+     * @param outputs the topics that they reach through a gate
+     */
+    record Bypass(List<String> stores, List<String> tables, List<String> outputs) {}
+
     RowPaths(Blueprint topology) {
         this.topology = topology;
         topology.subTopologies().forEach(part -> part.nodes().forEach(node -> nodes.put(node.name(), node)));
@@ -71,6 +83,10 @@ final class RowPaths {
                 .filter(table -> table.kind() == Kind.SOURCE || table.kind() == Kind.TO_TABLE)
                 .forEach(table -> keepers.add(table.node()));
         topology.stores().values().forEach(store -> store.restoredThrough().ifPresent(keepers::add));
+        streamsOfTables = topology.tables().all().stream()
+                .filter(table -> table.kind() == Kind.TO_STREAM)
+                .map(TableOperator::node)
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** Returns the headers for the dead letters of a source. Takes the record's sink if the source reads a topic that sinks share. */
@@ -116,7 +132,7 @@ final class RowPaths {
         Set<String> gates = new HashSet<>();
         Set<String> userCode = new HashSet<>();
         boolean hasOtherUses = false;
-        for (String name : behind(start, next -> isGate(next) || isTable(next) || node(next) instanceof SinkNode)) {
+        for (String name : upToGates(start)) {
             if (isGate(name)) {
                 gates.add(name);
             } else {
@@ -133,6 +149,38 @@ final class RowPaths {
                 keepersBehind(start).stream().allMatch(keeper -> isOnlyInput(start, keeper)),
                 hasOtherUses,
                 rowStoresBehind(start));
+    }
+
+    Optional<Bypass> bypassFrom(String start) {
+        List<String> way = upToGates(start);
+        Set<String> stores = new TreeSet<>();
+        Set<String> reached = new HashSet<>();
+        for (String name : way) {
+            if (!isGate(name)
+                    && (isTable(name) || isOfUser(name))
+                    && !storesOf(name).isEmpty()) {
+                for (String gate : behind(name, any -> false)) {
+                    if (way.contains(gate) && isGate(gate)) {
+                        stores.addAll(storesOf(name));
+                        reached.add(gate);
+                        reached.addAll(behind(gate, any -> false));
+                    }
+                }
+            }
+        }
+        List<String> tables = topology.tables().all().stream()
+                .filter(table -> reached.contains(table.node()))
+                .flatMap(table -> table.store().stream())
+                .sorted()
+                .toList();
+        return stores.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Bypass(List.copyOf(stores), tables, topology.outputsOf(reached)));
+    }
+
+    /** Returns the nodes of its task that a node's records reach as a stream, up to and including the gates. */
+    private List<String> upToGates(String start) {
+        return behind(start, next -> isGate(next) || isTable(next) || node(next) instanceof SinkNode);
     }
 
     private Map<String, Boolean> rowStoresBehind(String start) {
@@ -167,11 +215,15 @@ final class RowPaths {
                         .toList());
     }
 
+    /** Returns the nodes that turn the updates of a table into a stream. */
+    Set<String> streamsOfTables() {
+        return streamsOfTables;
+    }
+
     /** Returns whether a node gets the updates of a table as a stream. */
     boolean isInStreamOfTable(String name) {
-        return topology.tables().all().stream()
-                .anyMatch(table -> table.kind() == Kind.TO_STREAM
-                        && behind(table.node(), this::isTable).contains(name));
+        return streamsOfTables.stream()
+                .anyMatch(stream -> behind(stream, this::isTable).contains(name));
     }
 
     /** Returns the topics that a node's records reach as a stream. */

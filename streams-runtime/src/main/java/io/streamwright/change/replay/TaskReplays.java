@@ -214,6 +214,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
             unit = applyOutsideTables(replay, input.node(), path);
+            skips.reportSuperseded(startOf(replay));
         }
         if (unit != Unit.LEFT_OUT) {
             skips.reportReplayed(startOf(replay), replay);
@@ -327,12 +328,17 @@ public final class TaskReplays implements WorkSource, TransactionalState {
                 : objections.join().getOrDefault(replay.id(), ReplayState.APPLIED);
     }
 
-    /** A processor may hold the record until the commit. So it emits other records first, and this one while the gates are shut. */
+    /**
+     * A processor may hold the record until the commit. So it emits other records first, and this one while the gates are shut. The
+     * updates of an aggregation are current, and pass.
+     */
     private Unit applyOutsideTables(Replay replay, InputSource source, RowPaths.Path path) {
         nodes.emitHeldBy(path.userCode());
-        Unit unit = apply(replay, source, path.gates());
-        nodes.without(path.gates(), () -> nodes.emitHeldBy(path.userCode()));
-        return unit;
+        return nodes.withGates(path.gates(), feed.paths().streamsOfTables(), () -> {
+            Unit unit = apply(replay, source, Set.of());
+            nodes.emitHeldBy(path.userCode());
+            return unit;
+        });
     }
 
     private Unit apply(Replay replay, InputSource source, Set<String> excluded) {

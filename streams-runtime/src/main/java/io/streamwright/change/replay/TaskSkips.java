@@ -47,6 +47,7 @@ final class TaskSkips implements SkipImpact {
     private final Set<String> reportedAwaiting = new HashSet<>();
     private final Set<String> reportedOvertaken = new HashSet<>();
     private final Set<String> reportedOutputs = new HashSet<>();
+    private final Set<String> reportedSuperseded = new HashSet<>();
 
     /** The nodes at which replays have begun, with the last edits that those had seen. */
     private final SetMultimap<String, Long> replayed = HashMultimap.create();
@@ -185,6 +186,24 @@ final class TaskSkips implements SkipImpact {
                     stores,
                     outputs);
         }
+    }
+
+    /** Warns if a superseded row, which has begun at a node, reaches state from which its table gets rows. */
+    void reportSuperseded(String start) {
+        if (!reportedSuperseded.add(start)) {
+            return;
+        }
+        feed.paths()
+                .bypassFrom(start)
+                .ifPresent(bypass -> LOG.warn(
+                        "task {} replays a superseded row, which stores {} get after its key's newer records. Their operators write to"
+                                + " tables {} and topics {}, where a key can go back to an outdated value, return after its deletion, or"
+                                + " lack the row's result. Check the keys that \"dead-letters list\" shows as SUPERSEDED, or restore a"
+                                + " savepoint from before the failure (logged once)",
+                        task.context().environment().taskId(),
+                        bypass.stores(),
+                        bypass.tables(),
+                        bypass.outputs()));
     }
 
     void reportOutdated(List<String> stores) {

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public final class NodeCalls {
     private final TaskContext task;
     private final RecordFaults faults;
     private final OperatorSteps steps;
+
+    private @Nullable Router router;
+    private @Nullable Gates gates;
 
     NodeCalls(Map<String, GraphNode> nodes, TaskContext task, RecordFaults faults) {
         this.nodes = nodes;
@@ -86,6 +90,18 @@ public final class NodeCalls {
         TableWrites.without(nodes.values(), excluded, work);
     }
 
+    /** Runs {@code work}, during which a record reaches the nodes that are {@code shut} only by way of an exempt node. */
+    public <T> T withGates(Set<String> shut, Set<String> exempt, Supplier<T> work) {
+        gates = new Gates(shut, exempt, () -> router);
+        connectRouters();
+        try {
+            return work.get();
+        } finally {
+            gates = null;
+            connectRouters();
+        }
+    }
+
     /** Gives a record to a node. */
     public void deliver(String node, Record<@Nullable Object, @Nullable Object> record) {
         task.cursor().timestamp(record.timestamp());
@@ -128,7 +144,12 @@ public final class NodeCalls {
 
     /** Sends all records through a router from now on; null ends that. */
     public void route(@Nullable Router router) {
-        nodes.values().forEach(node -> node.router = router);
+        this.router = router;
+        connectRouters();
+    }
+
+    private void connectRouters() {
+        nodes.values().forEach(node -> node.router = gates != null && gates.concerns(node.name()) ? gates : router);
     }
 
     /** Returns a context that is connected to all stores. It belongs to a source, which has no schedules of its own. */
