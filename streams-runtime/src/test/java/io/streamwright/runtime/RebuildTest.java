@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,8 @@ import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.dsl.operator.AggregateTable;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.errors.IncompatibleDeploymentException;
@@ -39,6 +42,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -282,12 +287,90 @@ final class RebuildTest {
                 .mapValues(count -> count.toString())
                 .to("a");
         run(version.apply("orders cities"));
-        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
-                .updateIfNeeded(recorded -> recorded.withStores(
-                        Maps.transformValues(recorded.stores(), SimulatedSavepoint::ofEarlierRelease)));
+        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
+    }
+
+    @Test
+    void storesWithOwnOutputsSwapDuringAnUpgrade_isRefused() {
+        harness.write("events", "ann", "x");
+        run(tallies("a b"));
+        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+
+        assertThatThrownBy(() -> run(tallies("b a"))).hasMessageContaining("has passed to another operator");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders cities,false,false",
+        "orders cities,true,false",
+        "cities orders,false,true",
+        "cities orders,true,true"
+    })
+    void repartitionedStoresShareASourceDuringAnUpgrade_warnsOnlyIfTheirOtherSourcesHaveSwapped(
+            String order, boolean recordedOnlyTopics, boolean warns) {
+        Function<String, Consumer<StreamsBuilder>> version = inputs -> builder -> {
+            KStream<String, String> events = builder.stream("events");
+            for (String input : Splitter.on(' ').split(inputs)) {
+                to(
+                        "a",
+                        events.repartition()
+                                .merge(builder.stream(input))
+                                .groupBy((key, value) -> key)
+                                .count());
+            }
+        };
+        run(version.apply("orders cities"));
+        rewriteRecords(recordedOnlyTopics ? RebuildTest::withOnlyTopics : SimulatedSavepoint::ofEarlierRelease);
+
+        assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
+                .isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"seller buyer,false", "buyer seller,true"})
+    void earlierReleaseRecordedNoAncestry_warnsOnlyIfGroupingsHaveSwapped(String order, boolean warns) {
+        Function<String, Consumer<StreamsBuilder>> version = groupings -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            for (String grouping : Splitter.on(' ').split(groupings)) {
+                to(
+                        "a",
+                        orders.groupBy((id, row) -> KeyValue.pair(grouping, id), Grouped.as(grouping))
+                                .count());
+            }
+        };
+        run(version.apply("seller buyer"));
+        rewriteRecords(store -> StoreRecord.fromBytes(
+                new String(store.toBytes(), UTF_8).replaceAll("\nnote\\..*", "").getBytes(UTF_8)));
+
+        assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
+                .isEqualTo(warns);
+    }
+
+    /** Returns a record as release 0.0.2 wrote it. */
+    private static StoreRecord withOnlyTopics(StoreRecord store) {
+        return new StoreRecord(
+                store.shape(),
+                store.topic(),
+                store.topicId(),
+                store.writtenTo(),
+                store.inputs(),
+                store.sources(),
+                Set.of(),
+                RecordedSerdes.UNKNOWN,
+                Optional.empty(),
+                Map.of(),
+                false,
+                Map.of(),
+                store.isOrphaned());
+    }
+
+    private void rewriteRecords(UnaryOperator<StoreRecord> change) {
+        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
+                .updateIfNeeded(
+                        recorded -> recorded.withStores(Maps.transformValues(recorded.stores(), change::apply)));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.streamwright.change.deploy;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.control.GeneratedNames;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,12 +28,19 @@ import java.util.stream.Stream;
  * <p><b>Rule: a chosen name is a store's identity. An unnamed operator is known by its outputs</b>, so it has moved if its recorded
  * outputs now belong to another store instead. Where they prove nothing either way, a name is in doubt if the
  * {@link Surroundings} of its store and of another of its kind have both changed. A record of an earlier release has none, and is
- * in doubt if its origin now fits another store instead.
+ * in doubt if a part of its origin now fits another store instead.
  *
  * @param before the recorded stores
  * @param now those of the starting topology
  */
 record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<String, StoreRecord> now) {
+    /** The parts of a store's surroundings that earlier releases may have recorded: its sources, inputs and preceding table operators. */
+    private static final ImmutableList<Function<StoreRecord, Optional<?>>> ORIGIN = ImmutableList.of(
+            store -> Optional.of(store.sources()),
+            store -> store.partitioning()
+                    .map(rows -> Set.copyOf(Collections2.transform(rows.keyedBy(), GeneratedNames::withoutNumbers))),
+            Ancestry::in);
+
     /** Returns whether a store's name is generated. */
     boolean isUnnamed(String store) {
         return !nodeOf(store).content().hasChosenName() && GeneratedNames.isGenerated(store);
@@ -135,8 +144,10 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
         StoreRecord other = now.get(peer);
         return other != null
                 && Surroundings.match(old, next).isEmpty()
-                && Origin.of(old).equals(Origin.of(other))
-                && !Origin.of(old).equals(Origin.of(next));
+                && ORIGIN.stream()
+                        .anyMatch(part -> part.apply(old).isPresent()
+                                && part.apply(old).equals(part.apply(other))
+                                && !part.apply(old).equals(part.apply(next)));
     }
 
     private boolean hasChanged(String store) {
@@ -193,16 +204,5 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
 
     private StoreNode nodeOf(String store) {
         return requireNonNull(topology.stores().get(store));
-    }
-
-    /** The part of a store's surroundings that earlier releases have recorded too: the inputs and table operators before it. */
-    private record Origin(Optional<Set<String>> inputs, Optional<Ancestry> ancestry) {
-        static Origin of(StoreRecord store) {
-            return new Origin(
-                    store.partitioning()
-                            .map(rows ->
-                                    Set.copyOf(Collections2.transform(rows.keyedBy(), GeneratedNames::withoutNumbers))),
-                    Ancestry.in(store));
-        }
     }
 }
