@@ -41,10 +41,12 @@ public interface LogClient extends AutoCloseable {
     default void prepareReader(ReaderOptions options, String topic) {}
 
     /**
-     * Returns whether compaction is found to have removed something from a range of existing offsets. The search has a limit, so false
-     * proves nothing. A log that reports {@link LogTopics#compactedOffsets} need not search.
+     * Returns whether compaction is found to have removed something from a range of existing offsets. The search covers those
+     * below {@code suspectEndOffset} and some more, so false proves nothing about the rest. A log that reports
+     * {@link LogTopics#compactedOffsets} need not search.
      */
-    default boolean findsRemovedOffsets(TopicPartition partition, long startOffset, long endOffset) {
+    default boolean findsRemovedOffsets(
+            TopicPartition partition, long startOffset, long suspectEndOffset, long endOffset) {
         return false;
     }
 

@@ -9,6 +9,7 @@ import io.streamwright.change.input.InputWatch;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.RestrictedLog;
@@ -16,7 +17,9 @@ import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -52,6 +55,55 @@ final class CompactedInputOnKafkaTest {
     @ValueSource(booleans = {false, true})
     void recordWithinATransactionIsCompacted_warns(boolean hidesSettings) throws InterruptedException {
         createInputAndRun("compact");
+        compactARecordWithinATransaction();
+
+        assertThat(warningsOfARun(hidesSettings)).singleElement().asString().contains("without a record", "[texts]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void manyIntactTransactionsPrecedeTheCompactedRecord_warns(boolean hidesSettings) throws InterruptedException {
+        createInputAndRun("compact");
+        IntStream.range(0, 40).forEach(number -> commit("intact" + number));
+        compactARecordWithinATransaction();
+
+        assertThat(warningsOfARun(hidesSettings)).singleElement().asString().contains("without a record", "[texts]");
+    }
+
+    @Test
+    void compactionIsSwitchedOffAfterItHasRemovedARecord_warns() throws InterruptedException {
+        createInputAndRun("compact");
+        compactARecordWithinATransaction();
+        LogTopics topics = harness.log().topics();
+        topics.alterConfig(in, Map.of("cleanup.policy", "delete", "retention.ms", "-1"), Set.of());
+        await().until(() -> topics.effectiveConfig(in).orElseThrow().get("cleanup.policy"), "delete"::equals);
+
+        assertThat(warningsOfARun(false)).singleElement().asString().contains("without a record", "[texts]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gapsAreMarkersAndAbortedRecords_warnsOfNothing(boolean hidesSettings) throws InterruptedException {
+        createInputAndRun("delete");
+        producer.beginTransaction();
+        send("x", "y");
+        producer.flush();
+        producer.abortTransaction();
+        commit("a", "b", "c");
+        commit("d");
+
+        assertThat(warningsOfARun(hidesSettings)).isEmpty();
+    }
+
+    @Test
+    void cleanerFindsNothingToRemoveInManyTransactions_warnsOfNothing() throws InterruptedException {
+        createInputAndRun("compact");
+        IntStream.range(0, 40).forEach(number -> commit("intact" + number));
+
+        assertThat(warningsOfARun(false)).isEmpty();
+    }
+
+    private void compactARecordWithinATransaction() {
         commit("a", "replaced", "b");
         commit("replaced");
         await().atMost(AppHarness.LONG).until(() -> {
@@ -61,21 +113,6 @@ final class CompactedInputOnKafkaTest {
                             .count()
                     == 1;
         });
-
-        assertThat(warningsOfARun(hidesSettings)).singleElement().asString().contains("without a record", "[texts]");
-    }
-
-    @Test
-    void gapsAreMarkersAndAbortedRecords_warnsOfNothing() throws InterruptedException {
-        createInputAndRun("delete");
-        producer.beginTransaction();
-        send("x", "y");
-        producer.flush();
-        producer.abortTransaction();
-        commit("a", "b", "c");
-        commit("d");
-
-        assertThat(warningsOfARun(true)).isEmpty();
     }
 
     private void createInputAndRun(String policy) throws InterruptedException {

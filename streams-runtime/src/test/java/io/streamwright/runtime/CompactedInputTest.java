@@ -486,6 +486,37 @@ final class CompactedInputTest {
                 .allMatch(line -> line.contains("[sum]"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"stream,compact,0,1", "stream,compact,5000,0", "stream,delete,0,0", "table,compact,0,0"})
+    void liveReaderOfTransactions_saysOnceIfCompactionCouldHarmItUnnoticed(
+            String reader, String policy, String lagMs, int notices) {
+        topology = reader.equals("stream") ? sumOfStream() : sumOfTable("none");
+        harness.write("in", "ann", "1");
+        harness.log()
+                .topics()
+                .alterConfig(
+                        "in",
+                        Map.of(
+                                "cleanup.policy",
+                                policy,
+                                "min.compaction.lag.ms",
+                                lagMs,
+                                "delete.retention.ms",
+                                "60000"),
+                        Set.of());
+        InputWatch watch = watch(harness.log(), Runnable::run);
+
+        List<String> logged = Warnings.infoOf(InputWatch.class, any -> {
+            watch.found(gap(0, 1, 1, true));
+            watch.found(gap(0, 3, 1, false));
+            watch.close();
+        });
+
+        assertThat(logged)
+                .hasSize(notices)
+                .allSatisfy(line -> assertThat(line).contains("input in", "[sum]", "min.compaction.lag.ms"));
+    }
+
     @Test
     void checksHaveNotRun_onlyTheGapOfALaggingReaderIsCommitted() {
         topology = sumOfStream();

@@ -1,5 +1,7 @@
 package io.streamwright.change.input;
 
+import static io.streamwright.change.input.RetainedInput.LIVE_MS;
+
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
@@ -31,6 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +49,6 @@ public final class InputWatch implements GapChecks {
     private static final Logger LOG = LoggerFactory.getLogger(InputWatch.class);
     private static final long MIN_PAUSE_MS = 10_000;
     private static final long CLOSE_WAIT_MS = 5_000;
-
-    /** A reader of transactions meets a gap in each batch. Below this lag, those count as markers unless it is overdue. */
-    private static final long LIVE_MS = 5_000;
 
     /** A check can read a whole partition, so the next one for the same reader waits this many times as long. */
     private static final int PAUSE_FACTOR = 20;
@@ -75,6 +75,7 @@ public final class InputWatch implements GapChecks {
 
     // Guarded by this.
     private final Set<String> reported = new HashSet<>();
+    private final Set<String> unprotectedTopics = new HashSet<>();
 
     /**
      * Takes a supplier of the present readers, since a pattern can match further topics.
@@ -206,6 +207,7 @@ public final class InputWatch implements GapChecks {
             var lookups = new InputLookups(
                     log, clock, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()));
             liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
+            noteIfUnprotected(topic, lookups, present);
             inCheck.forEach((reader, gap) -> {
                 List<InputLoss> losses = present.lossesAt(gap, lookups);
                 losses.forEach(loss -> warn(loss, reader));
@@ -225,6 +227,28 @@ public final class InputWatch implements GapChecks {
         } finally {
             inCheck.forEach(
                     (reader, gap) -> waiting.merge(reader, gap, (later, failed) -> EARLIER.apply(failed, later)));
+        }
+    }
+
+    /**
+     * Says if the cleaner may overtake a live reader, whose gaps count as markers. A later check could not tell whether a record was removed
+     * before or after it was read. It is no warning, since these are Kafka's defaults and nothing points to a loss.
+     */
+    private void noteIfUnprotected(String topic, InputLookups lookups, LiveReaders present) {
+        Set<String> stores = present.storesOfStream(topic);
+        if (!stores.isEmpty()
+                && lookups.mayBeCompacted(topic)
+                && lookups.setting(topic, TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
+                        .filter(lagMs -> lagMs < LIVE_MS)
+                        .isPresent()
+                && unprotectedTopics.add(topic)) {
+            LOG.info(
+                    "input {} is compacted, and stores {} need each of its records. If it is written in transactions, a task that is"
+                            + " less than {} ms behind does not notice a record that compaction removes unread. Raise the topic's"
+                            + " min.compaction.lag.ms to rule that out (logged once)",
+                    topic,
+                    stores,
+                    LIVE_MS);
         }
     }
 

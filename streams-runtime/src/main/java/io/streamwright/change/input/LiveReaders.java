@@ -43,6 +43,11 @@ public final class LiveReaders {
                 Sets.union(readers.uses().rowKeySet(), inputsOfTables)));
     }
 
+    /** Returns the stores that need each record of a topic, and not only the last of each key. */
+    Set<String> storesOfStream(String topic) {
+        return readers.storesOn(topic, InputUse.RECORDS);
+    }
+
     List<InputLoss> lossesAt(OffsetGap gap, InputLookups lookups) {
         LogClient log = lookups.log();
         String topic = gap.partition().topic();

@@ -43,6 +43,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and are never required.
  */
 public final class RetainedInput {
+    /** A reader of transactions meets a gap in each batch. Below this lag, those count as markers unless it is overdue. */
+    static final long LIVE_MS = 5_000;
+
     /** How far to search on each side of an offset for a repeated key, and for a gap that could only raise a doubt. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
@@ -177,9 +180,14 @@ public final class RetainedInput {
         if (offset >= endOffset) {
             return false;
         }
-        long limit = Math.min(cleanOffset(), isCleanerKnown() ? endOffset : offset + SAMPLE_OFFSETS);
+        long limit = suspectEndOffset();
         long gap = firstGap(offset, limit);
         return gap < limit && mayHaveCompactedFrom(gap, cleanOffset(), state);
+    }
+
+    /** Returns the offset up to which a search for removed records is worth its cost. */
+    private long suspectEndOffset() {
+        return Math.min(cleanOffset(), isCleanerKnown() ? endOffset : offset + SAMPLE_OFFSETS);
     }
 
     /** Empty stores miss the whole past of a table too. Without the settings, a gap counts only if it is no marker. */
@@ -250,14 +258,15 @@ public final class RetainedInput {
     /**
      * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
      * among markers, it takes a topic that is known to be compacted, and an overdue reader or a gap that is wider than a marker.
-     * Otherwise it takes proof from the log.
+     * Otherwise it takes proof from the log, which holds whatever the topic's policy is now.
      */
     private boolean isCleanerSuspected(OffsetGap gap) {
         if (reportedCleanOffset().isPresent()) {
             return true;
         }
         if (!(mayBeCompacted() || isOverdue(gap))) {
-            return false;
+            // Only a task that was behind when the policy changed can have lost a record.
+            return gap.ageMs() >= LIVE_MS && hasRemovedOffsets();
         }
         long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
         if (gap.hasMarkers() || hasTransactions()) {
@@ -268,7 +277,8 @@ public final class RetainedInput {
     }
 
     private boolean hasRemovedOffsets() {
-        return lookups.log().findsRemovedOffsets(partition, Math.max(offset, startOffset), endOffset);
+        return lookups.log()
+                .findsRemovedOffsets(partition, Math.max(offset, startOffset), suspectEndOffset(), endOffset);
     }
 
     /** The cleaner compares its lag with the records' timestamps. So it can pass a backfill at once, however close its reader is. */

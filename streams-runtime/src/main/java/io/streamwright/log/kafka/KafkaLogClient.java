@@ -195,13 +195,19 @@ final class KafkaLogClient implements LogClient {
     }
 
     @Override
-    public boolean findsRemovedOffsets(TopicPartition partition, long startOffset, long endOffset) {
+    public boolean findsRemovedOffsets(
+            TopicPartition partition, long startOffset, long suspectEndOffset, long endOffset) {
         checkOpen();
         ReaderOptions options = ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE);
         Map<String, Object> config = settings.reader(options, /* isBounded= */ true, readersOpened.incrementAndGet());
         try (Consumer<byte[], byte[]> consumer = consumer(options.purpose(), RemovedOffsets.settings(config))) {
             return RemovedOffsets.areFound(
-                    consumer, partition, startOffset, endOffset, Duration.ofMillis(requests.timeoutMs()));
+                    consumer,
+                    partition,
+                    startOffset,
+                    suspectEndOffset,
+                    endOffset,
+                    Duration.ofMillis(requests.timeoutMs()));
         }
     }
 

@@ -18,8 +18,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * <p>Another service may return several batches regardless. So a finding counts only once a marker has come by itself, before the end.
  */
 final class RemovedOffsets {
-    /** Each poll can take a round trip, and a healthy partition takes all of them. */
-    private static final int MAX_POLLS = 64;
+    /** How many batches to read beyond the suspect offsets. Each can take a round trip, and a healthy partition takes all of them. */
+    private static final int MAX_FURTHER_POLLS = 64;
 
     private RemovedOffsets() {}
 
@@ -35,11 +35,12 @@ final class RemovedOffsets {
         return settings;
     }
 
-    /** Returns whether the first batches of a range of existing offsets prove a removal. */
+    /** Returns whether a range of existing offsets proves a removal, below {@code suspectEndOffset} or in the next batches. */
     static boolean areFound(
             Consumer<byte[], byte[]> consumer,
             TopicPartition partition,
             long startOffset,
+            long suspectEndOffset,
             long endOffset,
             Duration timeout) {
         consumer.assign(Set.of(partition));
@@ -47,7 +48,9 @@ final class RemovedOffsets {
         boolean lacksOffsets = false;
         boolean hasSingleBatches = false;
         long position = startOffset;
-        for (int polls = 0; polls < MAX_POLLS && position < endOffset; polls++) {
+        int furtherPolls = 0;
+        while (furtherPolls < MAX_FURTHER_POLLS && position < endOffset) {
+            furtherPolls += position < suspectEndOffset ? 0 : 1;
             int records = consumer.poll(timeout).count();
             long offsets = consumer.position(partition) - position;
             if (offsets <= 0) {

@@ -32,6 +32,6 @@ final class RemovedOffsetsTest {
     }
 
     private boolean areFoundBelow(long endOffset) {
-        return RemovedOffsets.areFound(consumer, PARTITION, 0, endOffset, Duration.ZERO);
+        return RemovedOffsets.areFound(consumer, PARTITION, 0, 0, endOffset, Duration.ZERO);
     }
 }
