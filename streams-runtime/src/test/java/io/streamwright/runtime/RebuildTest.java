@@ -203,6 +203,25 @@ final class RebuildTest {
         assertThat(warnings).contains("has the rows of another operator if");
     }
 
+    @Test
+    void joinIsAddedBehindTwoUnnamedTablesWithOwnOutputs_doesNotWarn() {
+        UnaryOperator<KTable<String, String>> latest =
+                table -> table.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row);
+        Function<Boolean, Consumer<StreamsBuilder>> version = joins -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            KTable<String, String> first = latest.apply(orders);
+            KTable<String, String> second = latest.apply(first);
+            to("a", first);
+            to("b", second);
+            if (joins) {
+                second.join(orders, row -> row, (left, right) -> left, Materialized.as("joined"));
+            }
+        };
+        run(version.apply(false));
+
+        assertThat(warningsOf(version.apply(true))).doesNotContain("another operator");
+    }
+
     @ParameterizedTest
     @CsvSource({"0,false", "0,true", "1,false", "1,true"})
     void joinKeepsItsSubscriptions_warnsOnlyIfTheForeignKeyHasChanged(int person, boolean gainsStore) {

@@ -103,18 +103,31 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
     /** Outputs that have left the topology raise no doubt, as long as the others tell the store from its peers. */
     private boolean isKnownByOutputs(String store, StoreRecord old) {
         Set<String> remaining = remainingOutputsOf(old);
-        boolean isUnique = !remaining.isEmpty()
+        return reaches(now, store, areUnique(remaining, store, old) ? remaining : old.outputs());
+    }
+
+    /** Returns whether a store keeps exactly the outputs that tell it from its peers, whatever else is added or removed behind it. */
+    private boolean isProvenByOutputs(String store, StoreRecord old, StoreRecord next) {
+        Set<String> remaining = remainingOutputsOf(old);
+        return areUnique(remaining, store, old) && commonOutputsOf(next).equals(remaining);
+    }
+
+    private boolean areUnique(Set<String> outputs, String store, StoreRecord old) {
+        return !outputs.isEmpty()
                 && Stream.of(used(), now)
                         .allMatch(stores -> PendingWorkCheck.peersOf(store, old, stores).stream()
                                 .filter(peer -> !peer.equals(store))
-                                .noneMatch(peer -> Sets.intersection(
-                                                remainingOutputsOf(requireNonNull(stores.get(peer))), outputsOf(used()))
-                                        .equals(remaining)));
-        return reaches(now, store, isUnique ? remaining : old.outputs());
+                                .noneMatch(peer -> commonOutputsOf(requireNonNull(stores.get(peer)))
+                                        .equals(outputs)));
     }
 
     private Set<String> remainingOutputsOf(StoreRecord store) {
         return Sets.intersection(store.outputs(), outputsOf(now));
+    }
+
+    /** Returns those of a store's outputs that both versions write. */
+    private Set<String> commonOutputsOf(StoreRecord store) {
+        return Sets.intersection(remainingOutputsOf(store), outputsOf(used()));
     }
 
     private static Set<String> outputsOf(Map<String, StoreRecord> stores) {
@@ -133,6 +146,7 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
         Set<String> keptOutputs = Sets.intersection(old.outputs(), next.outputs());
         return hasAddedOrRemovedTwin(store, other -> !used().containsKey(other))
                 || (!Surroundings.match(old, next).orElse(false)
+                        && !isProvenByOutputs(store, old, next)
                         && Stream.of(used(), now)
                                 .anyMatch(stores -> PendingWorkCheck.peersOf(store, old, stores).stream()
                                         .anyMatch(peer -> !peer.equals(store)
