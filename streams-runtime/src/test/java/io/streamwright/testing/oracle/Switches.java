@@ -53,6 +53,9 @@ final class Switches implements AutoCloseable {
     /** Whether an instance has warned of a gap since the shadow was added. With a retention of 0 for tombstones, a marker suffices. */
     private boolean wasWarnedOfGap;
 
+    /** Whether a lenient start has run a store with unreadable rows, whose updates are then skipped. */
+    private boolean hasUnreadableStore;
+
     Switches(Choices choices, Application application, Repairs repairs, LiveCommands commands, Tally tally) {
         this.choices = choices;
         this.application = application;
@@ -108,6 +111,8 @@ final class Switches implements AutoCloseable {
 
     void hear(String warning) {
         wasWarnedOfGap |= warning.startsWith("input ") && warning.contains("min.compaction.lag.ms");
+        hasUnreadableStore |=
+                choices.has(Feature.LENIENT) && warning.contains("its serde cannot read the stored values");
     }
 
     /** Starts a shadow, or deploys another version of the present one. */
@@ -294,6 +299,7 @@ final class Switches implements AutoCloseable {
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)
+                        || hasUnreadableStore
                         || (hasTaken(Action.MOVE, Action.SWITCH)
                                 && finding.matches(".*(under the ids|derived results).*"))
                         || (shadow.explains("wall-clock") && finding.contains("derived results"));
