@@ -113,11 +113,8 @@ final class HeldChecksum {
         Set<String> behind = store.processors().stream()
                 .flatMap(node -> flow.from(node).stream())
                 .collect(Collectors.toSet());
-        return topology.sinks().stream()
-                .filter(sink -> behind.contains(sink.name()))
-                .flatMap(sink -> sink.topic().stream())
-                .filter(topic -> !topic.internal())
-                .map(topic -> names.declaredName(topic.name()))
+        return topology.outputsOf(behind).stream()
+                .map(names::declaredName)
                 .sorted()
                 .toList();
     }
