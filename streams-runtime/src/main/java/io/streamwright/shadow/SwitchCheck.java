@@ -172,6 +172,11 @@ final class SwitchCheck {
         // A copy outlasts the version of the shadow that has written it.
         Set<String> written =
                 own.topics().map(topics -> declared(topics.outputs())).orElse(outputs);
+        if (ofOriginal.isEmpty()) {
+            lines.add(
+                    "the original has not recorded its outputs, as it has no state. Check that the shadow writes them all: it names "
+                            + written);
+        }
         ofOriginal
                 .map(topics -> Sets.difference(declared(topics.outputs()), written))
                 .filter(dropped -> !dropped.isEmpty())

@@ -424,6 +424,28 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
+    void tableWithoutAStoreGainsAFilter_asks() {
+        startOriginal(builder -> builder.table("in").toStream().to("out"), 111);
+        startShadow(builder -> builder.<String, Long>table("in")
+                .filter((key, value) -> value < 100)
+                .toStream()
+                .to("out"));
+
+        assertAsks("uncorrected", "output out may keep outdated rows");
+    }
+
+    @Test
+    void originalWithoutStateHasAFurtherOutput_warnsThatItEnds() {
+        startOriginal(builder -> List.of("out", "other").forEach(builder.stream("in")::to), 1);
+        startShadow(builder -> builder.stream("in").to("out"));
+
+        run(tool());
+
+        assertThat(lines)
+                .anyMatch(line -> line.contains("Check that the shadow writes them all: it names [dead, out]"));
+    }
+
+    @Test
     void filterOfTheStreamDropsAKey_asks() {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in.filter((key, value) -> false)));

@@ -443,7 +443,8 @@ public final class DeploymentCheck {
         Deployment next = planned.map(described::withFill).orElse(described);
         boolean listsTopics = ownTopics.isNeeded()
                 || !next.stores().isEmpty()
-                || recorded.topics().isPresent();
+                || recorded.topics().isPresent()
+                || ShadowTopics.of(config).isPresent();
         if (listsTopics) {
             next = new OutputCheck(
                             fillCheck,
