@@ -86,6 +86,7 @@ record ShadowCommands(SimulatedApp app) {
     void clearUp(SimulatedApp named, SimulatedApp ended) {
         LogTopics topics = app.cluster().topics();
         app.runUntil("the sessions have ended", () -> app.cluster().isAvailable() && !topics.hasMembers(ended.id()));
+        app.cluster().writeSkippedMarkers(); // no instance is left to repair that of its last commit
         ShadowCleanup command = ShadowCleanup.of(named.settingsOfTools(), app.logOfTools());
         Set<String> before = Set.copyOf(topics.names());
         Switches.duringNoOutage(app, () -> note(command.plan()));
