@@ -115,6 +115,21 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return with(List.of(new Entry.Outputs(outputs)));
     }
 
+    public Set<String> outdatedOutputs() {
+        return Maps.filterValues(outputs().orElse(Map.of()), TableOutput::isOutdated)
+                .keySet();
+    }
+
+    /** Marks some outputs as known to differ from their tables. */
+    public Deployment withOutdatedOutputs(Set<String> names) {
+        return outputs()
+                .map(all -> withOutputs(Maps.transformEntries(
+                        all,
+                        (name, output) ->
+                                output.with(output.isWritten(), output.isOutdated() || names.contains(name)))))
+                .orElse(this);
+    }
+
     public Deployment withCorrections(Entry.Corrections next) {
         return with(List.of(next.equals(Entry.Corrections.NONE) ? new Entry.Removal(next.key()) : next));
     }

@@ -251,6 +251,7 @@ final class SwitchCheck {
         new HeldCheck(original, shadow).askAtCut(check);
         new StateCheck(shadow, record, theirs, own).askAtCut(check);
         var rows = new TableCheck(shadow, record, theirs, own, check);
+        tables.forEach(rows::beforeCorrecting); // the shadow may since have failed to correct its copy
         List<String> lines = rows.compare(uncorrected, postponed::add);
         check.conclude();
         Stream<String> warnings = Stream.concat(warningsOfNewOutputs(rows).stream(), check.answered().stream());

@@ -1,11 +1,14 @@
 package io.streamwright.shadow;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Preconditions;
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -13,11 +16,15 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.shadow.ComparedOutput.Finding;
+import io.streamwright.state.KeyValueStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,10 +33,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -421,6 +432,43 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startShadow(code);
 
         assertAsks("partial-state", "global tables on [other]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shadowCouldNotRetractAKeyFromItsCopy_asksBeforeACorrectionUntilItIsReset(int rebuilds) {
+        Serde<String> marked = Serdes.serdeFrom(
+                (topic, key) -> (key + "!").getBytes(UTF_8), (topic, key) -> new String(key, 0, key.length - 1, UTF_8));
+        IntFunction<Consumer<StreamsBuilder>> version =
+                number -> builder -> builder.<String, Long>table("in", Materialized.as("rows"))
+                        .groupBy((key, value) -> KeyValue.pair("group " + number, value), Grouped.as("groups"))
+                        .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + number)
+                                .withKeySerde(number == 0 ? Serdes.String() : marked))
+                        .toStream()
+                        .to("out", Produced.keySerde(Serdes.String()));
+        startOriginal(version.apply(0), 1);
+        for (int number = 0; number <= rebuilds; number++) {
+            startShadow(version.apply(number));
+            shadow.runFor(30_000);
+            shadow.stop(false);
+        }
+        startShadow(version.apply(rebuilds));
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContainingAll("--accept partial-correction", "without writing them");
+
+        shadow.stop(false);
+        DisturbedReset.run(
+                ApplicationReset.of(shadow.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
+                shadow.settingsOfTools(),
+                shadow.logOfTools(),
+                false);
+        startShadow(version.apply(rebuilds));
+        run(tool().correcting(Set.of("out")));
+
+        assertThat(original.read("out"))
+                .map(row -> row.key() + "=" + row.value())
+                .containsExactlyInAnyOrder("group 0=1", "group 0=null", "group " + rebuilds + "=1");
     }
 
     @Test

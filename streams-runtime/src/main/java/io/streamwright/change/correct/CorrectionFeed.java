@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Correction;
@@ -27,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -140,13 +143,14 @@ public final class CorrectionFeed {
                 .map(keys -> keys.withTimestamps(AgeLimits.acceptedBy(
                         part.output, settingsOf(part.output), writer.clock().nowMs())))
                 .orElseGet(() -> {
-                    if (isRecorded()) {
-                        warn(
-                                part.output,
-                                "the former keys of store " + part.correction.store() + " were deleted from topic "
-                                        + part.correction.topic());
+                    if (!isRecorded()) {
+                        return KeyBatch.END;
                     }
-                    return KeyBatch.END;
+                    warn(
+                            part.output,
+                            "the former keys of store " + part.correction.store() + " were deleted from topic "
+                                    + part.correction.topic());
+                    return KeyBatch.LOST;
                 });
     }
 
@@ -170,11 +174,18 @@ public final class CorrectionFeed {
 
     private void removeIfSent() {
         Entry.Corrections own = current;
-        if (isSent(own)) {
-            writer.updateIfNeeded(recorded ->
-                    recorded.corrections().equals(own) ? recorded.withCorrections(Entry.Corrections.NONE) : recorded);
+        Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(applicationId);
+        if (isSent(own, committed)) {
+            Set<String> failed = failedOutputs(own, committed);
+            writer.updateIfNeeded(recorded -> recorded.corrections().equals(own)
+                    ? recorded.withCorrections(Entry.Corrections.NONE).withOutdatedOutputs(failed)
+                    : recorded);
             current = Entry.Corrections.NONE;
-            LOG.info("application {} has corrected the outputs {}", applicationId, own.outputs());
+            LOG.info(
+                    "application {} has corrected the outputs {}{}",
+                    applicationId,
+                    own.outputs(),
+                    failed.isEmpty() ? "" : ", except for the keys of " + failed + " that it has warned about");
             purge(own);
         } else if (DeploymentTopic.highWatermark(log.topics(), applicationId) > readOffset
                 && !writer.topic().hasOpenTransaction()) {
@@ -187,15 +198,23 @@ public final class CorrectionFeed {
         }
     }
 
-    private boolean isSent(Entry.Corrections own) {
-        Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(applicationId);
-        return layout.tasks().stream().allMatch(task -> {
-            SavedTimes saved = SavedTimes.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
-                    .map(offset -> CommittedTime.decode(offset.metadata()).saved())
-                    .toList());
-            return TaskCorrections.partsSent(own.id(), saved)
-                    == partsOf(own, task.subTopology(), task.id()).size();
-        });
+    private boolean isSent(Entry.Corrections own, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return layout.tasks().stream()
+                .allMatch(task -> TaskCorrections.partsSent(own.id(), progressOf(task, committed))
+                        == partsOf(own, task.subTopology(), task.id()).size());
+    }
+
+    private Set<String> failedOutputs(Entry.Corrections own, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return layout.tasks().stream()
+                .flatMap(task ->
+                        TaskCorrections.failedOutputs(own.id(), own.outputs(), progressOf(task, committed)).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static SavedTimes progressOf(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return SavedTimes.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
+                .map(offset -> CommittedTime.decode(offset.metadata()).saved())
+                .toList());
     }
 
     /** The notes can have keys that were erased. */

@@ -22,9 +22,11 @@ import org.apache.kafka.common.utils.Bytes;
  * The next keys of a {@link Correction} for one task, in the order of their offsets.
  *
  * @param nextOffset where the next batch begins; empty if this is the last
+ * @param isLost whether the remaining keys were deleted before they could be read
  */
-record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset) {
-    static final KeyBatch END = new KeyBatch(List.of(), OptionalLong.empty());
+record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
+    static final KeyBatch END = new KeyBatch(List.of(), OptionalLong.empty(), false);
+    static final KeyBatch LOST = new KeyBatch(List.of(), OptionalLong.empty(), true);
 
     private static final int MAX_HEAP_BYTES = 2 << 20;
     private static final int KEY_OVERHEAD_BYTES = 100;
@@ -61,7 +63,7 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset) {
             return heapBytes.get() < MAX_HEAP_BYTES;
         });
         return Optional.of(new KeyBatch(
-                List.copyOf(keys.values()), isLast ? OptionalLong.empty() : OptionalLong.of(nextOffset.get())));
+                List.copyOf(keys.values()), isLast ? OptionalLong.empty() : OptionalLong.of(nextOffset.get()), false));
     }
 
     KeyBatch withTimestamps(LongUnaryOperator change) {
@@ -74,7 +76,8 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset) {
                                 change.applyAsLong(key.timestamp()),
                                 key.formerValue()))
                         .toList(),
-                nextOffset);
+                nextOffset,
+                isLost);
     }
 
     private static long offset(

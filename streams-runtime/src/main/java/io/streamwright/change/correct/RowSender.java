@@ -124,6 +124,11 @@ final class RowSender implements AutoCloseable {
         return ((TableStore<Object, Object>) task.stores().store(store)).row(key);
     }
 
+    /** Returns whether it has left a key uncorrected. */
+    boolean hasFailed() {
+        return hasWarned;
+    }
+
     private void warn(String cause) {
         if (!hasWarned) {
             hasWarned = true;

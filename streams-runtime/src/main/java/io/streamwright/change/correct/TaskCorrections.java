@@ -1,5 +1,6 @@
 package io.streamwright.change.correct;
 
+import com.google.common.collect.Lists;
 import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.client.PartitionLookups;
@@ -8,8 +9,11 @@ import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.SavedTimes;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
@@ -33,6 +37,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
     private static final String ID = "corrections/id";
     private static final String PARTS = "corrections/parts";
     private static final String OFFSET = "corrections/offset";
+    private static final String FAILED = "corrections/failed/";
     private static final long POLL_MS = 20;
     private static final long MIN_RETRY_MS = 250;
     private static final long MAX_RETRY_MS = 60_000;
@@ -42,6 +47,8 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
     private final TaskAccess task;
     private final LongPredicate hasCaughtUp;
     private final BiFunction<Part, Long, CompletableFuture<KeyBatch>> reader;
+
+    private final Set<String> failed = new HashSet<>();
 
     private boolean hasBegun;
     private int index;
@@ -71,11 +78,20 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
         return committed.get(ID) == id ? (int) committed.get(PARTS) : 0;
     }
 
+    /** Returns those of some outputs in which a task has left keys uncorrected. */
+    static List<String> failedOutputs(long id, Collection<String> outputs, SavedTimes committed) {
+        return outputs.stream()
+                .filter(output -> committed.get(ID) == id && committed.get(FAILED + output) != SavedTimes.NONE)
+                .toList();
+    }
+
     @Override
     public void restore(SavedTimes committed) {
         hasBegun = committed.get(ID) == id;
         index = partsSent(id, committed);
         offset = hasBegun ? committed.get(OFFSET) : 0;
+        failed.clear();
+        failed.addAll(failedOutputs(id, Lists.transform(parts, Part::output), committed));
         batch = null;
     }
 
@@ -85,6 +101,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
             saved.put(ID, id);
             saved.put(PARTS, index);
             saved.put(OFFSET, offset);
+            failed.forEach(output -> saved.put(FAILED + output, 1));
         }
     }
 
@@ -157,7 +174,13 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
                 sender = new RowSender(parts.get(index), task.context(), task.nodes());
             }
             sender.correct(key);
+            if (sender.hasFailed()) {
+                failed.add(parts.get(index).output());
+            }
             return Unit.STEP;
+        }
+        if (read.isLost()) {
+            failed.add(parts.get(index).output());
         }
         batch = null;
         offset = read.nextOffset().orElse(0);

@@ -434,7 +434,8 @@ public final class DeploymentCheck {
         if (InputReaders.areOfEarlierRelease(before)) {
             after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(clock.nowMs()));
         }
-        if (ShadowTopics.of(config).isPresent() && !image.isLive()) {
+        boolean writesCopies = ShadowTopics.of(config).isPresent() && !image.isLive();
+        if (writesCopies) {
             new GapCheck(fillCheck, after, missingChangelogs, fill, report)
                     .find()
                     .addTo(after);
@@ -444,7 +445,7 @@ public final class DeploymentCheck {
         boolean listsTopics = ownTopics.isNeeded()
                 || !next.stores().isEmpty()
                 || recorded.topics().isPresent()
-                || ShadowTopics.of(config).isPresent();
+                || writesCopies;
         if (listsTopics) {
             next = new OutputCheck(
                             fillCheck,
@@ -454,6 +455,10 @@ public final class DeploymentCheck {
                             next,
                             report)
                     .run();
+        }
+        if (writesCopies) {
+            // A switch needs whole copies, and a rebuild retracts only the keys that the last store has.
+            next = next.withOutdatedOutputs(recorded.outdatedOutputs());
         }
         return new Comparison(
                 recorded,
