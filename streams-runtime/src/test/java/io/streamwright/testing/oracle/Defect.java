@@ -8,6 +8,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.assign.Subscription;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.log.CommitResult;
@@ -64,7 +65,7 @@ enum Defect {
     WATERMARK_GOES_BACK,
     /** A savepoint of a running application takes no second reading. */
     NO_SECOND_READING,
-    /** A switch takes the operators of both applications to have the same event time. */
+    /** A switch takes the operators of both applications to have the same event time, and to hold nothing back. */
     CLOCKS_NOT_ALIGNED,
     /** A switch resumes the shadow as it makes it live, and waits for no task. */
     RESUMED_BEFORE_ALL_ARE_LIVE,
@@ -159,6 +160,7 @@ enum Defect {
     private static OffsetAndMetadata withOnlyItsMark(OffsetAndMetadata offset) {
         var saved = new SavedTimes();
         saved.put(OperatorTime.COUNT, 0);
+        saved.put(HeldRecords.CHECKSUM, 0);
         DrainMark.in(CommittedTime.decode(offset.metadata()).saved()).ifPresent(mark -> mark.saveIn(saved));
         return new OffsetAndMetadata(offset.offset(), new CommittedTime(0, Map.of(), saved).encode());
     }
