@@ -312,6 +312,22 @@ final class RebuildTest {
                 .isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, true", "b, false"})
+    void earlierReleaseRecordedTwoStoresAlike_onlyTheUpgradeWarns(String secondOutput, boolean warns) {
+        Consumer<StreamsBuilder> code = builder -> {
+            KStream<String, String> rows = builder.stream("orders");
+            to("a", rows.filter((id, row) -> true).groupByKey().count());
+            to(secondOutput, rows.mapValues(row -> row).groupByKey().count());
+        };
+        run(code);
+        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+
+        assertThat(warningsOf(code).contains("recorded nothing that tells store"))
+                .isEqualTo(warns);
+        assertThat(warningsOf(code)).doesNotContain("recorded nothing");
+    }
+
     @Test
     void storesWithOwnOutputsSwapDuringAnUpgrade_isRefused() {
         harness.write("events", "ann", "x");

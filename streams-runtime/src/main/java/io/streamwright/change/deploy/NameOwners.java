@@ -164,6 +164,26 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                                 && !part.apply(old).equals(part.apply(next)));
     }
 
+    /** Returns the other stores whose operators differ from this one's only in what an earlier release has not recorded. */
+    private Set<String> lookAlikesOf(String store) {
+        StoreRecord old = used().get(store);
+        StoreRecord next = requireNonNull(now.get(store));
+        if (old == null
+                || !canChangeHands(store)
+                || Surroundings.match(old, next).isPresent()) {
+            return Set.of();
+        }
+        return Sets.filter(PendingWorkCheck.peersOf(store, old, now), peer -> {
+            StoreRecord other = requireNonNull(now.get(peer));
+            return !Surroundings.match(next, other).orElse(true)
+                    && other.shape().equals(old.shape())
+                    && (old.outputs().isEmpty() || other.outputs().equals(next.outputs()))
+                    && ORIGIN.stream()
+                            .allMatch(part ->
+                                    part.apply(old).isEmpty() || part.apply(old).equals(part.apply(other)));
+        });
+    }
+
     private boolean hasChanged(String store) {
         StoreRecord old = used().get(store);
         StoreRecord next = now.get(store);
@@ -182,12 +202,18 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                 .filter(TableOperator::isDerived)
                 .isPresent();
         Optional<String> proof = proofOfChange(store);
-        if ((proof.isEmpty() && !isInDoubt(store)) || !keepsRows.getAsBoolean()) {
+        boolean isUnsuspected = proof.isEmpty() && !isInDoubt(store);
+        Set<String> lookAlikes = lookAlikesOf(store);
+        if ((isUnsuspected && lookAlikes.isEmpty()) || !keepsRows.getAsBoolean()) {
             return;
         }
         String remedy =
                 "each former operator the old name of its store with Materialized.as, or its old place in the code, and new operators names of their own";
-        if (proof.isPresent()
+        if (isUnsuspected) {
+            report.warning("the earlier release recorded nothing that tells store " + store + " from " + lookAlikes
+                    + ". If their operators are in the same order as before, nothing is to be done. Otherwise they have swapped their rows: give "
+                    + remedy);
+        } else if (proof.isPresent()
                 && !isDerived
                 && nodeOf(store).role().kind().pendingWork().isEmpty()) {
             report.incompatible(
