@@ -245,6 +245,29 @@ final class RebuildTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebuildRemovesARowBeforeAForeignKeyJoin_retractsItsResultOrWarnsIfTheJoinHasNoStore(boolean hasStore) {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> to(
+                "a",
+                orders(builder)
+                        .groupBy((id, order) -> KeyValue.pair(person(order, person), id), Grouped.as("people"))
+                        .reduce((old, next) -> next, (id, old) -> id, Materialized.as("last-" + person))
+                        .mapValues(id -> id, Materialized.as("copies"))
+                        .join(
+                                builder.<String, String>table("cities", Materialized.as("cities")),
+                                (name, id) -> name,
+                                (id, city) -> city,
+                                hasStore ? Materialized.as("city") : Materialized.with(null, null)));
+        run(version.apply(0));
+        assertThat(table("a")).isEqualTo("{bob=oslo}");
+
+        String warnings = warningsOf(version.apply(1));
+
+        assertThat(warnings.contains("output a is not corrected")).isEqualTo(!hasStore);
+        assertThat(table("a")).isEqualTo(hasStore ? "{ann=rome}" : "{ann=rome, bob=oslo}");
+    }
+
+    @ParameterizedTest
     @CsvSource({"cid, false", "bob, false", "cid, true", "bob, true"})
     void rowLeavesAFilterWhileTheJoinBeforeItGainsAStore_outputGetsATombstone(String buyer, boolean filterGainsStore) {
         run(builder ->

@@ -224,7 +224,8 @@ final class OutputCheck {
                     former,
                     hasOtherOperators || former.isOutdated()
                             ? former.stores()
-                            : Sets.difference(former.stores(), now.stores()),
+                            : Sets.filter(
+                                    former.stores(), store -> !now.stores().contains(store) || isClearedQuietly(store)),
                     unsent);
         } else if ((hasOtherOperators || !hasSameRows(former, now)) && !isRestoredInstead(former, now)) {
             warned.add(name);
@@ -233,6 +234,14 @@ final class OutputCheck {
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
         }
+    }
+
+    /** Subscriptions are no rows, so clearing them retracts nothing. */
+    private boolean isClearedQuietly(String store) {
+        return fill.cleared().contains(store)
+                && tables.ofStore(store)
+                        .filter(table -> table.kind() == TableOperator.Kind.SUBSCRIPTIONS)
+                        .isPresent();
     }
 
     private void replace(String name, OutputPath path, TableOutput former, Set<String> replaced, Set<String> unsent) {
