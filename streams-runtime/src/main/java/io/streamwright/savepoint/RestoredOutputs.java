@@ -298,7 +298,10 @@ final class RestoredOutputs implements AutoCloseable {
                 new Correction(Correction.Kind.NOTED, keys.store, keys.layout, keys.outputs, notes.topic(), ranges));
     }
 
-    /** Adds the outputs and their corrections to the restored deployment record. An output that is not written has lost its orphaned store. */
+    /**
+     * Adds the outputs and their corrections to the restored deployment record. An output that is not written has lost its orphaned store.
+     * A switch ignores what a shadow's copies got before the restore.
+     */
     Deployment addTo(Deployment restored) {
         return plan.shadow
                 .outputsOfOriginal()
@@ -306,6 +309,7 @@ final class RestoredOutputs implements AutoCloseable {
                 .map(all -> restored.withOutputs(
                         Maps.transformValues(all, output -> output.isWritten() ? output : output.with(false, true))))
                 .orElse(restored)
+                .withOutdatedOutputs(plan.shadow.isShadow() ? Set.of() : uncorrected.keySet())
                 .withCorrections(Entry.Corrections.of(recorded));
     }
 

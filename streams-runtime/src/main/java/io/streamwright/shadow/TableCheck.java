@@ -162,7 +162,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     private Optional<String> gapInCopy(String output, TableOutput table) {
         if (table.isOutdated()) {
-            return Optional.of("a deployment has changed its rows without writing them");
+            return Optional.of("a deployment or restore has changed its rows without writing them");
         }
         Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
         if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
@@ -180,7 +180,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                     "the original has not finished correcting it after a restore or rebuild, which it does once it has caught up");
         }
         if (described(theirs, output).stream().anyMatch(TableOutput::isOutdated)) {
-            return Optional.of("a deployment of the original has left it outdated");
+            return Optional.of("a deployment or restore of the original has left it outdated");
         }
         return hasOtherOperators(output)
                 ? Optional.of("the two versions compute it with different operators, windows or key serializers")

@@ -471,6 +471,38 @@ final class SwitchQuestionsTest extends SwitchFixture {
                 .containsExactlyInAnyOrder("group 0=1", "group 0=null", "group " + rebuilds + "=1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreCouldNotCorrectTheOriginalsOutput_asksUnlessTheShadowHasAllRows(boolean beginsWithSavepoint) {
+        Function<String, Consumer<StreamsBuilder>> version =
+                key -> builder -> sumsOf(builder.<String, Long>stream("in").selectKey((any, value) -> key))
+                        .toStream()
+                        .mapValues(sum -> sum)
+                        .to("out");
+        startOriginal(version.apply("right"), 1);
+        original.stop(false);
+        Savepoint early = original.savepoints().create(directory.resolve("early"));
+        original.deploy(build(version.apply("wrong")));
+        write(10);
+        original.stop(false);
+        original.savepoints().restore(early, RestoreOptions.defaults().overwriting());
+        original.deploy(build(version.apply("right")));
+        write();
+        if (beginsWithSavepoint) {
+            restore(save());
+        }
+        startShadow(version.apply("right"));
+
+        if (beginsWithSavepoint) {
+            assertAsks("uncorrected", "output out", "restore has changed its rows");
+        } else {
+            run(tool().correcting(Set.of("out")));
+            assertThat(original.read("out"))
+                    .map(row -> row.key() + "=" + row.value())
+                    .containsExactly("right=1", "wrong=10", "right=11", "wrong=null");
+        }
+    }
+
     @Test
     void tableWithoutAStoreGainsAFilter_asks() {
         startOriginal(builder -> builder.table("in").toStream().to("out"), 111);
