@@ -268,6 +268,27 @@ final class RebuildTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebuildRemovesARowBeforeToTable_warnsUnlessAKeptStoreRetractsIt(boolean hasKeptStore) {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> {
+            KTable<String, String> last = orders(builder)
+                    .groupBy((id, order) -> KeyValue.pair(person(order, person), id), Grouped.as("people"))
+                    .reduce((old, next) -> next, (id, old) -> id, Materialized.as("last-" + person));
+            (hasKeptStore ? last.mapValues(id -> id, Materialized.as("copies")) : last)
+                    .toStream()
+                    .toTable()
+                    .toStream()
+                    .to("a");
+        };
+        run(version.apply(0));
+
+        String warnings = warningsOf(version.apply(1));
+
+        assertThat(table("a")).isEqualTo(hasKeptStore ? "{ann=o1}" : "{ann=o1, bob=o1}");
+        assertThat(warnings.contains("output a is not corrected")).isEqualTo(!hasKeptStore);
+    }
+
+    @ParameterizedTest
     @CsvSource({"cid, false", "bob, false", "cid, true", "bob, true"})
     void rowLeavesAFilterWhileTheJoinBeforeItGainsAStore_outputGetsATombstone(String buyer, boolean filterGainsStore) {
         run(builder ->

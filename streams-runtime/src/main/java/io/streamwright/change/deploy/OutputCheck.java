@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -201,6 +202,10 @@ final class OutputCheck {
         if (!former.keyFormat().equals(now.keyFormat())) {
             warn(name, "its key serializer has changed, and no update replaces a row whose key had other bytes");
         }
+        Set<String> streamed = replacedBeforeStreams(path);
+        if (!streamed.isEmpty()) {
+            warn(name, "the new rows of " + streamed + " reach it through toTable, which retracts no former ones");
+        }
         boolean hasSameStores = former.stores().equals(now.stores());
         boolean hasOtherOperators = hasSameStores
                 ? !former.steps().equals(now.steps())
@@ -234,6 +239,28 @@ final class OutputCheck {
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
         }
+    }
+
+    /** Returns the stores that are filled without retracting anything, and whose rows reach an output through a stream and no other store. */
+    private Set<String> replacedBeforeStreams(OutputPath path) {
+        var flow = new Flow(facts.topology());
+        Set<String> upstream = flow.to(path.tables().stream()
+                .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
+                        && table.store().isEmpty())
+                .map(TableOperator::node)
+                .collect(Collectors.toSet()));
+        List<TableOperator> stored = tables.all().stream()
+                .filter(table ->
+                        upstream.contains(table.node()) && table.store().isPresent() && !table.isBuffer())
+                .toList();
+        return stored.stream()
+                .filter(table -> stored.stream()
+                        .noneMatch(other ->
+                                !other.equals(table) && flow.from(table.node()).contains(other.node())))
+                .flatMap(table -> table.store().stream())
+                .filter(Sets.difference(fill.targets(), fill.quiet())::contains)
+                .filter(store -> !isInUse(before.stores().get(store)) || isClearedQuietly(store))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Subscriptions are no rows, so clearing them retracts nothing. */
