@@ -2,6 +2,7 @@ package io.streamwright.shadow;
 
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Preflight;
+import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
@@ -161,7 +162,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     }
 
     private Optional<String> gapInCopy(String output, TableOutput table) {
-        if (table.isOutdated()) {
+        if (table.isOutdated() || isFailingToCorrect(output)) {
             return Optional.of("a deployment or restore has changed its rows without writing them");
         }
         Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
@@ -172,6 +173,13 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 ? Optional.of(
                         "the shadow has other operators or windows, which the rows from before its beginning may not have passed")
                 : Optional.empty();
+    }
+
+    /** The record calls an output outdated only once all corrections have ended. */
+    private boolean isFailingToCorrect(String output) {
+        return own.corrections().outputs().contains(output)
+                && CorrectionFeed.failedOutputs(own.corrections(), shadow.application.offsets())
+                        .contains(output);
     }
 
     private Optional<String> doubtAbout(String output) {

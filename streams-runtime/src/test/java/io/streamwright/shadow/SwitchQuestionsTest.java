@@ -8,6 +8,9 @@ import com.google.common.base.Preconditions;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.correct.CorrectionFeed;
+import io.streamwright.control.Entry;
+import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
@@ -34,6 +37,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -437,15 +441,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shadowCouldNotRetractAKeyFromItsCopy_asksBeforeACorrectionUntilItIsReset(int rebuilds) {
-        Serde<String> marked = Serdes.serdeFrom(
-                (topic, key) -> (key + "!").getBytes(UTF_8), (topic, key) -> new String(key, 0, key.length - 1, UTF_8));
-        IntFunction<Consumer<StreamsBuilder>> version =
-                number -> builder -> builder.<String, Long>table("in", Materialized.as("rows"))
-                        .groupBy((key, value) -> KeyValue.pair("group " + number, value), Grouped.as("groups"))
-                        .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + number)
-                                .withKeySerde(number == 0 ? Serdes.String() : marked))
-                        .toStream()
-                        .to("out", Produced.keySerde(Serdes.String()));
+        IntFunction<Consumer<StreamsBuilder>> version = SwitchQuestionsTest::countsWithOtherKeys;
         startOriginal(version.apply(0), 1);
         for (int number = 0; number <= rebuilds; number++) {
             startShadow(version.apply(number));
@@ -469,6 +465,36 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertThat(original.read("out"))
                 .map(row -> row.key() + "=" + row.value())
                 .containsExactlyInAnyOrder("group 0=1", "group 0=null", "group " + rebuilds + "=1");
+    }
+
+    @Test
+    void shadowHasJustFailedToRetractAKey_asksBeforeItsCorrectionsEnd() {
+        startOriginal(countsWithOtherKeys(0), 1);
+        startShadow(countsWithOtherKeys(0));
+        shadow.stop(false);
+        shadow.deploy(build(countsWithOtherKeys(1)));
+        Supplier<Entry.Corrections> pending =
+                () -> SimulatedImage.of(shadow.cluster(), "next").deployment().corrections();
+        shadow.runUntil(
+                "a correction has failed",
+                () -> !CorrectionFeed.failedOutputs(pending.get(), shadow.committedOffsets())
+                        .isEmpty());
+
+        assertThatThrownBy(() -> tool().correcting(Set.of("out")).plan())
+                .hasMessageContaining("--accept partial-correction");
+        assertThat(pending.get().outputs()).containsExactly("out");
+    }
+
+    /** Each version has another group, and the serde of the later ones cannot read the keys of the first. */
+    private static Consumer<StreamsBuilder> countsWithOtherKeys(int number) {
+        Serde<String> marked = Serdes.serdeFrom(
+                (topic, key) -> (key + "!").getBytes(UTF_8), (topic, key) -> new String(key, 0, key.length - 1, UTF_8));
+        return builder -> builder.<String, Long>table("in", Materialized.as("rows"))
+                .groupBy((key, value) -> KeyValue.pair("group " + number, value), Grouped.as("groups"))
+                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + number)
+                        .withKeySerde(number == 0 ? Serdes.String() : marked))
+                .toStream()
+                .to("out", Produced.keySerde(Serdes.String()));
     }
 
     @ParameterizedTest

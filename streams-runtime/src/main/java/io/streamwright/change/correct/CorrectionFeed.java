@@ -204,10 +204,11 @@ public final class CorrectionFeed {
                         == partsOf(own, task.subTopology(), task.id()).size());
     }
 
-    private Set<String> failedOutputs(Entry.Corrections own, Map<TopicPartition, OffsetAndMetadata> committed) {
-        return layout.tasks().stream()
-                .flatMap(task ->
-                        TaskCorrections.failedOutputs(own.id(), own.outputs(), progressOf(task, committed)).stream())
+    /** Returns the outputs in which the committed corrections have left keys out. */
+    public static Set<String> failedOutputs(Entry.Corrections own, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return committed.values().stream()
+                .map(offset -> CommittedTime.decode(offset.metadata()).saved())
+                .flatMap(saved -> TaskCorrections.failedOutputs(own.id(), own.outputs(), saved).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
