@@ -10,6 +10,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.testing.oracle.Batch.Event;
+import io.streamwright.testing.oracle.Lineage.Trait;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,11 +29,14 @@ record Probe(String name, boolean isOnTime) {
     private static final long RECORD = 0;
     private static final long PUNCTUATION = 1;
 
-    static Probe behind(RandomStreams.Node node, Draft draft) {
+    /** Takes all streams, since stream time also follows the other topics that the probe's task reads. */
+    static Probe behind(RandomStreams.Node node, List<RandomStreams.Node> streams, Draft draft) {
         Lineage input = node.lineage();
         boolean isOnTime = draft.keepsUpWithItsTask(input);
         if (isOnTime) {
-            draft.addWindow(input);
+            boolean meetsAnotherTopic = input.is(Trait.HELD)
+                    && streams.stream().anyMatch(other -> other.lineage().is(Trait.HELD_BESIDE_ANOTHER_TOPIC));
+            draft.addWindow(meetsAnotherTopic ? input.with(Trait.HELD_BESIDE_ANOTHER_TOPIC) : input);
         }
         String name = draft.add("punctuation every " + INTERVAL_MS + " ms behind " + node.name());
         draft.write(name, node.stream().process(Observer::new, Named.as(name)));

@@ -198,7 +198,7 @@ final class RandomTopology {
         step(Feature.FAILING_RECORDS, "total", () -> results.add(tables.total(sources.get(0), false)));
         step(Feature.FAILING_RECORDS, "gated-total", () -> results.add(tables.total(sources.get(0), true)));
         if (choices.has(Feature.PUNCTUATIONS)) {
-            repeat("p", 2, () -> probes.add(Probe.behind(streams.pickRecent(), draft)));
+            repeat("p", 2, () -> probes.add(Probe.behind(streams.pickRecent(), streams.nodes(), draft)));
         }
         if (choices.has(Feature.DELETED_TOPIC)) {
             draft.note("suppressed count of " + UNRELATED + ", rekeyed");
