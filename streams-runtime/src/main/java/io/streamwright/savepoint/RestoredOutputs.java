@@ -142,9 +142,8 @@ final class RestoredOutputs implements AutoCloseable {
         StoreRecord saved =
                 savedStores.containsKey(name) ? savedStores.get(name).copied(plan::newName) : former;
         KeyLayout layout = KeyLayout.of(Objects.requireNonNull(saved));
-        int formerPartitions =
-                former == null ? layout.partitions() : KeyLayout.of(former).partitions();
-        List<Integer> partitions = IntStream.range(0, Math.max(formerPartitions, layout.partitions()))
+        KeyLayout formerLayout = former == null ? layout : KeyLayout.of(former);
+        List<Integer> partitions = IntStream.range(0, Math.max(formerLayout.partitions(), layout.partitions()))
                 .boxed()
                 .toList();
         if (former != null && former.hasOwnChangelog() && plan.inventory.mark().isEmpty()) {
@@ -156,7 +155,7 @@ final class RestoredOutputs implements AutoCloseable {
             warn(outputsOf(name), "store " + name + " starts empty");
             return;
         }
-        if (former != null && !KeyLayout.of(former).matches(layout)) {
+        if (former != null && !layout.takesKeysOf(formerLayout)) {
             if (comparison().differences(name, partitions).records() > 0) {
                 warn(outputsOf(name), "store " + name + " gets other rows, and also other keys or partitions");
             }
@@ -177,7 +176,7 @@ final class RestoredOutputs implements AutoCloseable {
             warn(outputsOf(name), "the savepoint lacks store " + name);
         }
         if (own.isEmpty() || !correctable.isEmpty()) {
-            add(name, layout, correctable, files);
+            add(name, layout.withTypeOf(formerLayout), correctable, files);
         }
     }
 

@@ -24,6 +24,7 @@ import io.streamwright.store.window.WindowKey;
 import io.streamwright.topology.TableStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -161,17 +162,20 @@ public final class RowEdits {
                         store instanceof VersionedStore<Object, Object> versions ? versions.latestFromMs(key) : 0)));
     }
 
-    /** Deserializes the key of a changelog record, unless the store would serialize the result differently. */
+    /** Deserializes the key of a changelog record, unless one of some stores with the same keys would serialize the result differently. */
     @SuppressWarnings("unchecked") // as above
-    public static Optional<Object> exactKeyOf(StateStore table, byte[] id, Header[] headers) {
-        var store = (TypedStore<Object, Object>) table;
-        Object key = keyOf(store, id, headers);
+    public static Optional<Object> exactKeyOf(List<StateStore> tables, byte[] id, Header[] headers) {
+        return Optional.of(keyOf((TypedStore<Object, Object>) tables.get(0), id, headers))
+                .filter(key -> tables.stream().allMatch(table -> hasId((TypedStore<Object, Object>) table, key, id)));
+    }
+
+    private static boolean hasId(TypedStore<Object, Object> store, Object key, byte[] id) {
         boolean hasWindow = store instanceof TypedWindows<?, ?>;
         int suffixBytes = !hasWindow
                 ? 0
                 : (store.spec() instanceof SessionStoreSpec<?, ?> ? KeyForm.SESSION : KeyForm.WINDOW).suffixBytes();
         byte[] again = store.binding().serdes().queriedKey(hasWindow ? ((Windowed<?>) key).key() : key);
-        return Arrays.equals(again, Arrays.copyOf(id, id.length - suffixBytes)) ? Optional.of(key) : Optional.empty();
+        return Arrays.equals(again, Arrays.copyOf(id, id.length - suffixBytes));
     }
 
     private static Object keyOf(TypedStore<Object, Object> store, byte[] id, Header[] headers) {

@@ -9,6 +9,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.Deployment;
@@ -33,6 +34,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,6 +64,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -68,6 +72,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -280,6 +285,42 @@ final class CorrectedOutputsTest {
         run(counts("third", "r"));
 
         assertExactly("{r1=1}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, '', ''", "true, '', ''", "true, '', ?", "true, 2, ''", "true, 2, ?"})
+    void rebuiltStoreHasAnotherKeySerde_warnsAndSendsNoMisreadKey(boolean isJoined, String newMark, String otherMark) {
+        BiFunction<String, String, Topology> version = (group, mark) -> {
+            var builder = new StreamsBuilder();
+            KTable<String, Long> counts = builder.<String, Long>table("orders", Materialized.as("orders"))
+                    .groupBy((order, product) -> KeyValue.pair(group + product, product), Grouped.as("groups"))
+                    .count(withMarkedKeys("counts-" + group, mark));
+            (isJoined
+                            ? builder.table("others", withMarkedKeys("others", otherMark))
+                                    .join(counts, Long::sum)
+                            : counts)
+                    .toStream()
+                    .to("out", Produced.keySerde(Serdes.String()));
+            return builder.build(settings);
+        };
+        write("others", "p1=10");
+        write("orders", "o1=1");
+        run(version.apply("p", "1"));
+
+        warnings.addAll(Warnings.of(CorrectionFeed.class, () -> run(version.apply("q", newMark))));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
+    }
+
+    /** The mark ends each key, as a schema id begins it. "" stands for Kafka's serde, and "?" for another one without a mark. */
+    private static Materialized<String, Long, KeyValueStore<Bytes, byte[]>> withMarkedKeys(String store, String mark) {
+        String suffix = mark.replace("?", "");
+        Serde<String> marked = Serdes.serdeFrom(
+                (topic, key) -> (key + suffix).getBytes(StandardCharsets.UTF_8),
+                (topic, key) -> new String(key, 0, key.length - suffix.length(), StandardCharsets.UTF_8));
+        return Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as(store)
+                .withKeySerde(mark.isEmpty() ? Serdes.String() : marked);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.streamwright.change.correct;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.control.Correction;
@@ -36,8 +37,8 @@ final class RowSender implements AutoCloseable {
     private final TableRows.Reader rows;
     private final Set<String> stores;
 
-    /** The store whose serde reads the keys. */
-    private final String keyStore;
+    /** The store that had the keys, or else all that can have taken its place. */
+    private final List<String> keyStores;
 
     /** Whether the output's rows depend only on the store that had the keys. */
     private final boolean isOnlyStore;
@@ -53,7 +54,7 @@ final class RowSender implements AutoCloseable {
         this.stream = Iterables.getOnlyElement(part.path().streams());
         this.rows = stream.rows().orElseThrow().open(context);
         this.stores = part.path().stores();
-        this.keyStore = stores.contains(former) ? former : stores.iterator().next();
+        this.keyStores = stores.contains(former) ? List.of(former) : List.copyOf(stores);
         this.isOnlyStore =
                 stores.equals(Set.of(former)) && part.path().buffers().isEmpty();
     }
@@ -73,14 +74,15 @@ final class RowSender implements AutoCloseable {
     private Optional<Object> keyOf(StaleKey stale) {
         String difference = "it reads them as other keys";
         try {
-            Optional<Object> key = RowEdits.exactKeyOf(task.stores().store(keyStore), stale.key(), stale.headers());
+            Optional<Object> key =
+                    RowEdits.exactKeyOf(Lists.transform(keyStores, task.stores()::store), stale.key(), stale.headers());
             if (key.isPresent()) {
                 return key;
             }
         } catch (RuntimeException unreadable) {
             difference = Causes.message(unreadable);
         }
-        warn("the serde of store " + keyStore + " does not suit some former keys of store "
+        warn("the serde of store " + String.join(" or ", keyStores) + " does not suit some former keys of store "
                 + part.correction().store() + " (" + difference + ")");
         return Optional.empty();
     }
@@ -90,7 +92,7 @@ final class RowSender implements AutoCloseable {
         return isOnlyStore
                 && stale.formerValue()
                         .equals(OptionalLong.of(
-                                StaleKey.hashOf(rowIn(keyStore, key).serializedValue())));
+                                StaleKey.hashOf(rowIn(keyStores.get(0), key).serializedValue())));
     }
 
     private void send(Object key, long timestamp) {

@@ -342,7 +342,7 @@ final class OutputCheck {
                 .stream()
                         .map(next.stores()::get)
                         .allMatch(present ->
-                                present != null && KeyLayout.of(present).matches(layout))) {
+                                present != null && KeyLayout.of(present).takesKeysOf(layout))) {
             obstacle = "its table now has other keys or partitions";
         } else if (!isKept && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
             obstacle = "a store before it starts empty or drops old windows";
