@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.log.simulated.Partition;
@@ -18,12 +19,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
 /** Runs the command of a switch until it has succeeded. The first attempts are killed or lose a message, and some are then cancelled. */
@@ -166,9 +170,25 @@ final class SwitchAttempts {
                 return isDone;
             }
             shadow.cluster().network().dropFaults();
-            shadow.runFor(15_000);
+            pause();
         }
         throw new Violation(SUCCEEDS, "it is still " + stage());
+    }
+
+    /** The command tells the user to wait while a rewound original catches up, which can take longer than a fault. */
+    private void pause() {
+        Map<TopicPartition, Long> before;
+        do {
+            before = offsetsBehindShadow();
+            shadow.runFor(15_000);
+        } while (!offsetsBehindShadow().isEmpty() && !offsetsBehindShadow().equals(before));
+    }
+
+    private Map<TopicPartition, Long> offsetsBehindShadow() {
+        Map<TopicPartition, Long> own = Maps.transformValues(shadow.committedOffsets(), OffsetAndMetadata::offset);
+        return Map.copyOf(Maps.filterEntries(
+                Maps.transformValues(original.committedOffsets(), OffsetAndMetadata::offset),
+                theirs -> theirs.getValue() < own.getOrDefault(theirs.getKey(), 0L)));
     }
 
     private boolean attempt(CommandProcess process) {
