@@ -2,11 +2,13 @@ package io.streamwright.log;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.header.Header;
@@ -86,6 +88,18 @@ public interface GroupCommitSupport {
      */
     default Set<String> withOutcome(Set<String> transactionalIds) {
         return Set.of();
+    }
+
+    /**
+     * Returns a job that writes the markers that the log has skipped in some topics, or in a group's offsets. It fences no producer, and
+     * leaves running transactions alone. One thread must run it every few seconds, because a marker is written only once it has stayed
+     * missing. A run may block for a few seconds.
+     *
+     * @param transactionalIds selects the ids to repair, whose writers must {@link #settle} them before each transaction
+     * @return empty if the log skips no markers
+     */
+    default Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId) {
+        return Optional.empty();
     }
 
     /**

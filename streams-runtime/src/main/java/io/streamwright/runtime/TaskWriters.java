@@ -100,6 +100,12 @@ final class TaskWriters {
                         log.hasSharedGroups(),
                         untraced)
                 : new OwnCommitters(resources, untraced);
+        MarkerSweeps.start(
+                resources,
+                tasks,
+                loadOf(tasks).topics(),
+                ShadowTopics.of(config).isPresent(),
+                untraced);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -180,6 +181,11 @@ final class FaultyLogClient implements LogClient {
         @Override
         public Set<TopicPartition> inDoubt(String transactionalId) {
             return support.inDoubt(transactionalId);
+        }
+
+        @Override
+        public Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId) {
+            return support.markerSweep(transactionalIds, topics, groupId);
         }
 
         @Override

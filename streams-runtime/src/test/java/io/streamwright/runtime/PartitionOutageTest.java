@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Network.Fault;
 import io.streamwright.log.simulated.Network.Request;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Partition.Availability;
 import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -31,6 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PartitionOutageTest {
     private static final long TASK_TIMEOUT_MS = 10_000;
     private static final long INTERVAL_MS = 5_000;
+
+    /** Enough for the three sweeps that repair a marker. */
+    private static final long SWEEPS_MS = 25_000;
 
     /** Makes an outage last several times as long as the default handler's attempts. */
     private static final int INTERVALS = 150;
@@ -181,6 +189,61 @@ final class PartitionOutageTest {
 
         assertThat(dropped.stableOffset()).isEqualTo(dropped.endOffset());
         assertThat(dropped.committed(0, dropped.endOffset())).hasSize(1);
+    }
+
+    /** The second input's task has the higher number. In the next version, task 0_0 waits for the offsets of task 1_0. */
+    @ParameterizedTest(name = "scope={0}, then {1}")
+    @CsvSource({"task, task", "task, instance", "instance, task"})
+    void markerOfOffsetsIsSkippedForAnIdThatTheNextVersionLacks_theInputIsReadOn(String scope, String nextScope) {
+        settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, scope);
+        start();
+        Partition offsets = app.cluster().offsetsPartition();
+        app.cluster().network().onNext(Request.COMMIT, sent -> {
+            offsets.become(Availability.SKIPS_MARKERS);
+            return Fault.NONE;
+        });
+        write("healthy", 1);
+        app.runFor(1_000);
+        app.stop(true);
+        offsets.become(Availability.AVAILABLE);
+
+        app.changeSetting(StreamsConfig.TRANSACTION_SCOPE_CONFIG, nextScope);
+        app.deploy(counting("healthy"));
+        write("healthy", 1);
+        app.runFor(SWEEPS_MS);
+
+        assertThat(app.read("healthy-out")).extracting(TestRecord::value).containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"app-reset, true", "app-eu-reset, false", "app-eu-0_0, false"})
+    void markerIsSkippedInTheDeploymentTopic_isWrittenForTheApplicationsCommand_whichIsNotFenced(
+            String transactionalId, boolean isWritten) {
+        start();
+        Partition deployment = app.cluster().partition(DeploymentTopic.partitionOf(app.id()));
+        Duration timeout = Duration.ofMinutes(1);
+        TransactionalWriter command =
+                app.cluster().connect("command").openWriter(new WriterOptions(transactionalId, timeout, timeout));
+        app.cluster().network().onNext(Request.COMMIT, sent -> {
+            deployment.become(Availability.SKIPS_MARKERS);
+            return Fault.NONE;
+        });
+        commit(command, deployment);
+        deployment.become(Availability.AVAILABLE);
+        assertThat(deployment.stableOffset()).isLessThan(deployment.endOffset());
+
+        app.runFor(SWEEPS_MS);
+
+        assertThat(deployment.stableOffset() == deployment.endOffset()).isEqualTo(isWritten);
+        commit(command, deployment);
+    }
+
+    private void commit(TransactionalWriter writer, Partition partition) {
+        writer.begin();
+        writer.append(partition.name(), 1, new byte[] {'?'}, null, LogRecord.NO_HEADERS);
+        var commit = writer.commit();
+        app.runFor(1_000);
+        assertThat(commit).isCompleted();
     }
 
     private static Topology counting(String... inputs) {

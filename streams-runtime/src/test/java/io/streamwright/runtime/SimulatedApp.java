@@ -135,6 +135,13 @@ public final class SimulatedApp implements AutoCloseable {
         cluster.deleteOffsets();
     }
 
+    /** Gives tools and the next deployment another setting. */
+    public void changeSetting(String name, Object value) {
+        Map<String, Object> settings = new HashMap<>(side.program.config().originals());
+        settings.put(name, value);
+        side.program = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
+    }
+
     /** Takes a setting from tools and the next deployment. */
     public void removeSetting(String name) {
         Map<String, Object> settings = new HashMap<>(side.program.config().originals());

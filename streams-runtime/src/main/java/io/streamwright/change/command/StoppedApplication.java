@@ -21,6 +21,7 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.LogInUseException;
 import io.streamwright.loop.Pause;
 import io.streamwright.topology.ShadowTopics;
@@ -354,7 +355,7 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
     }
 
     String transactionalId() {
-        return id + "-reset";
+        return CommitterIds.ofCommands(id);
     }
 
     /** Commits, and waits for the outcome. */

@@ -22,6 +22,11 @@ public final class CommitterIds {
         return Pattern.quote(applicationId) + SUFFIX;
     }
 
+    /** Returns the id under which all commands write for an application. No instance opens it. */
+    public static String ofCommands(String applicationId) {
+        return applicationId + "-reset";
+    }
+
     public static boolean isShared(String transactionalId) {
         return ANY.matcher(transactionalId).matches();
     }

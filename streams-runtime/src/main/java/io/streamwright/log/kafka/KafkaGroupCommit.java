@@ -15,10 +15,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -119,6 +121,11 @@ record KafkaGroupCommit(
     public Set<String> withOutcome(Set<String> transactionalIds) {
         return Maps.filterValues(knownStates(transactionalIds), state -> state != TransactionState.EMPTY)
                 .keySet();
+    }
+
+    @Override
+    public Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId) {
+        return Optional.of(ends.missingMarkers().sweep(transactionalIds, topics, groupId));
     }
 
     @Override

@@ -9,6 +9,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.Refusals;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
@@ -137,6 +139,16 @@ final class MissingMarkers {
 
     BlockedPartitions blocked() {
         return blocked;
+    }
+
+    /** See {@link GroupCommitSupport#markerSweep}. */
+    Runnable sweep(Predicate<String> ids, Set<String> topics, String group) {
+        return new MarkerSweep(
+                leaders,
+                partitions,
+                new MarkerRepair(requests.admin(), requests.timeoutMs()),
+                ids,
+                () -> partitions.of(WriterLoad.UNKNOWN, topics, Optional.of(group)));
     }
 
     /** Returns false if the cluster has refused to describe transactions, so that settling an id proves nothing. */

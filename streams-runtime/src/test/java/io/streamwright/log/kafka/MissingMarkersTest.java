@@ -29,14 +29,17 @@ import io.streamwright.testing.LongRuns;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -198,6 +201,83 @@ final class MissingMarkersTest {
             KafkaFailures.await(admin.deleteTopics(ids).all());
             KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
+    }
+
+    @Test
+    void markersSkippedForIdsThatNobodySettles_areWrittenBySweeps_withoutFencing() {
+        String topic = "markers-swept";
+        var partition = new TopicPartition(topic, 0);
+        try (Producer<byte[], byte[]> committed = transactionalProducer("swept-committed");
+                Producer<byte[], byte[]> aborted = transactionalProducer("swept-aborted");
+                Producer<byte[], byte[]> foreign = transactionalProducer("foreign-to-sweeps");
+                Producer<byte[], byte[]> running = transactionalProducer("swept-running");
+                KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
+            KafkaFailures.await(admin.createTopics(Set.of(new NewTopic(topic, Map.of(0, List.of(PEER)))))
+                    .all());
+            Callable<Long> stableOffset =
+                    () -> log.topics().stableOffsets(Set.of(partition)).get(partition);
+            await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
+            send(committed, topic, "committed");
+            send(aborted, topic, "aborted");
+            send(foreign, topic, "foreign");
+            peer.stop();
+            committed.commitTransaction();
+            aborted.abortTransaction();
+            foreign.commitTransaction();
+            await().atMost(LONG)
+                    .until(() -> KafkaFailures.await(admin.describeTransactions(
+                                            Set.of("swept-committed", "swept-aborted", "foreign-to-sweeps"))
+                                    .all())
+                            .values()
+                            .stream()
+                            .allMatch(last -> last.state() == TransactionState.COMPLETE_COMMIT
+                                    || last.state() == TransactionState.COMPLETE_ABORT));
+            peer.start();
+            await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
+            send(running, topic, "running");
+            Runnable sweep = GroupCommitSupport.of(log)
+                    .markerSweep(id -> id.startsWith("swept-"), Set.of(topic), "group")
+                    .orElseThrow();
+
+            sweep.run();
+            sweep.run();
+            await().atMost(LONG).until(stableOffset, offset -> offset == 0);
+            await().atMost(LONG).until(() -> {
+                sweep.run();
+                return stableOffset.call() > 0;
+            });
+            IntStream.range(0, 3).forEach(any -> sweep.run());
+
+            List<String> open = new ArrayList<>();
+            log.topics().repairMarkers(topic, false, open::add);
+            assertThat(open)
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("foreign-to-sweeps", "wrote its commit marker"),
+                            line -> assertThat(line).contains("swept-running", "is still running"));
+            running.commitTransaction();
+            send(committed, topic, "next");
+            committed.commitTransaction();
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(committedValues(topic))
+                            .containsExactly("committed", "foreign", "running", "next"));
+        } finally {
+            KafkaFailures.await(admin.deleteTopics(Set.of(topic)).all());
+            KafkaFailures.await(admin.unregisterBroker(PEER).all());
+        }
+    }
+
+    private Producer<byte[], byte[]> transactionalProducer(String id) {
+        var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", broker.address(), "transactional.id", id),
+                new ByteArraySerializer(),
+                new ByteArraySerializer());
+        producer.initTransactions();
+        return producer;
+    }
+
+    private static void send(Producer<byte[], byte[]> producer, String topic, String value) {
+        producer.beginTransaction();
+        KafkaFailures.await(producer.send(new ProducerRecord<>(topic, value.getBytes(UTF_8))));
     }
 
     /** The leader is back when the id is first checked, so only its last stable offset shows the missing marker. */
@@ -508,8 +588,12 @@ final class MissingMarkersTest {
     }
 
     private List<String> committedValues(TransactionalWriter writer) {
-        try (TopicReader<String, String> reader = TopicReader.open(
-                broker.address(), writer.transactionalId(), new StringDeserializer(), new StringDeserializer())) {
+        return committedValues(writer.transactionalId());
+    }
+
+    private List<String> committedValues(String topic) {
+        try (TopicReader<String, String> reader =
+                TopicReader.open(broker.address(), topic, new StringDeserializer(), new StringDeserializer())) {
             return Streams.stream(reader.readAll()).map(ConsumerRecord::value).toList();
         }
     }

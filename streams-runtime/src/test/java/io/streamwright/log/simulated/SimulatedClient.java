@@ -348,6 +348,29 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
                 .collect(Collectors.toSet());
     }
 
+    /** As on Kafka, one run sees the last stable offset, the next finds the transaction, and the third writes its marker. */
+    @Override
+    public Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId) {
+        Map<Partition, Integer> runsBlocked = new HashMap<>();
+        return Optional.of(() -> {
+            List<Coordinator.Id> ids = cluster.coordinator.transactionalIds().stream()
+                    .filter(transactionalIds)
+                    .flatMap(name -> cluster.coordinator.find(name).stream())
+                    .toList();
+            Set<Partition> blocked = ids.stream()
+                    .flatMap(id -> id.skipped().stream())
+                    .filter(partition ->
+                            topics.contains(partition.name().topic()) || partition == cluster.offsetsPartition())
+                    .filter(partition -> partition.hasLeader() && cluster.describesProducers(partition))
+                    .collect(Collectors.toSet());
+            runsBlocked.keySet().retainAll(blocked);
+            blocked.forEach(partition -> runsBlocked.merge(partition, 1, Integer::sum));
+            if (cluster.letsClientsWriteMarkers()) {
+                ids.forEach(id -> id.writeSkippedMarkers(partition -> runsBlocked.getOrDefault(partition, 0) >= 3));
+            }
+        });
+    }
+
     @Override
     public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
         for (String id : new TreeSet<>(transactionalIds)) {
