@@ -84,7 +84,10 @@ final class SerdeCheck {
     private final Map<String, Serde<?>> defaultKeys = new HashMap<>();
     private final Map<String, Serde<?>> defaultValues = new HashMap<>();
 
-    private record Sampled(boolean hasRows, List<Row> latest, TrialReads reads) {}
+    /** Lasts as long as the instance, so it has no values. */
+    private record Sampled(boolean hasRows, List<LatestRow> latest, TrialReads reads) {}
+
+    private record LatestRow(String id, Optional<StoredKeys.Stored> key) {}
 
     SerdeCheck(LogClient log, StreamsConfig config, Readings readings, Clock clock) {
         this.log = log;
@@ -180,22 +183,22 @@ final class SerdeCheck {
                         .equals(KeyWatch.nameOf(applicationId, store.spec().name()))) {
             return;
         }
-        List<Row> rows = found.latest.stream()
-                .filter(row -> !place.accepted.contains(idOf(row)))
+        List<LatestRow> rows = found.latest.stream()
+                .filter(row -> !place.accepted.contains(row.id))
                 .toList();
         boolean isAccepted = acceptedChanges.has(Kind.KEYS, store.spec().name())
                 || (place.old.accepted().isEmpty() && !rows.isEmpty())
                 || place.accepted.remove(Readings.idOf("keys"));
         if (isAccepted) {
             // These rows may have former keys for good. Those written from now on show the next change.
-            rows.forEach(row -> place.accepted.add(idOf(row)));
+            rows.forEach(row -> place.accepted.add(row.id));
         }
         var reporting = new KeyChange(store.spec().name(), isStrict && !isAccepted);
         boolean wasPlain = !Place.isAnyBytes(place.old.type(RecordedSerdes.keyField(place.kind, HeldData.WHOLE)));
         watches.putAll(new StoredKeys<>(
                         store,
                         keys,
-                        rows,
+                        rows.stream().flatMap(row -> row.key.stream()).toList(),
                         reporting,
                         wasPlain ? Set.of(StoredKeys.FAITHFUL) : place.facts,
                         isStrict ? readings : null)
@@ -346,8 +349,21 @@ final class SerdeCheck {
             });
             return new Sampled(
                     hasRows,
-                    Lists.reverse(rows).stream().limit(StoredKeys.MAX_ROWS).toList(),
+                    Lists.reverse(rows).stream()
+                            .limit(isStart ? StoredKeys.MAX_ROWS : 0)
+                            .map(this::withoutValue)
+                            .toList(),
                     reads);
+        }
+
+        private LatestRow withoutValue(Row row) {
+            return new LatestRow(
+                    idOf(row),
+                    Optional.ofNullable(format.keyOf(row.record()))
+                            .map(key -> new StoredKeys.Stored(
+                                    Bytes.wrap(key),
+                                    row.partition(),
+                                    List.of(row.record().headers()))));
         }
 
         private void readWritten(List<LogRecord> rows, long number) {

@@ -7,14 +7,12 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
-import io.streamwright.change.deploy.RowSample.Row;
 import io.streamwright.control.Partitioning;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.KeyType;
 import io.streamwright.rows.ObjectFields;
 import io.streamwright.rows.RegistryPrefix;
-import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.rows.WrittenKey;
 import io.streamwright.store.KeyWatch;
@@ -82,7 +80,7 @@ final class StoredKeys<K> {
     private boolean isLossy;
     private final Set<String> rewrittenFor = new HashSet<>();
 
-    private record Stored(Bytes bytes, int partition, List<Header> headers) {}
+    record Stored(Bytes bytes, int partition, List<Header> headers) {}
 
     private record Change(String text, boolean isOfId) {}
 
@@ -90,7 +88,7 @@ final class StoredKeys<K> {
     StoredKeys(
             DeclaredStore store,
             StoredSerde<K> serde,
-            List<Row> rows,
+            List<Stored> latest,
             KeyChange reporting,
             Set<String> former,
             @Nullable Readings readings) {
@@ -100,17 +98,9 @@ final class StoredKeys<K> {
         this.store = store;
         this.serde = serde;
         this.reporting = reporting;
-        for (Row row : rows) {
-            byte[] key = new RowFormat(store.role().kind()).keyOf(row.record());
-            if (key != null) {
-                keys.put(
-                        Bytes.wrap(key),
-                        new Stored(
-                                Bytes.wrap(key),
-                                row.partition(),
-                                List.of(row.record().headers())));
-                prefixes.add(RegistryPrefix.of(key));
-            }
+        for (Stored key : latest) {
+            keys.put(key.bytes, key);
+            prefixes.add(RegistryPrefix.of(key.bytes.get()));
         }
     }
 
