@@ -4,6 +4,8 @@ package io.streamwright.bytes;
 public enum HeapShare {
     CACHED_STATE(4),
     UNCOMMITTED_STATE(10, 64),
+    /** What a task writes to its stores between two checks of its uncommitted state, and so may exceed its share by. */
+    UNCHECKED_WRITES(1024, 1),
     /** The changes of one task that wait for the disk. They are copied while they are written. */
     UNWRITTEN_STATE(16, 16),
     /** The ranges of deleted keys that the scans of all stores skip. */

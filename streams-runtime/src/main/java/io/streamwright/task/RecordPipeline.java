@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordPipeline implements TransactionParticipant {
     /**
      * The number of input records whose store entries are prefetched together, and that are processed between two
-     * checks of the size of uncommitted store writes.
+     * checks of the size of uncommitted store writes, unless those are large.
      */
     private static final int BATCH_RECORDS = 256;
 

@@ -32,6 +32,7 @@ final class TransactionBudget {
     private static final int FEW = 64;
 
     private static final long MAX_KEPT_INPUT_BYTES = HeapShare.KEPT_INPUT_OF_A_TASK.bytes();
+    private static final long MAX_UNCHECKED_BYTES = HeapShare.UNCHECKED_WRITES.bytes();
 
     final TransactionSize size;
 
@@ -42,6 +43,7 @@ final class TransactionBudget {
     private final long stepMs;
 
     private long maxCachedUpdates;
+    private long checkedWrittenBytes;
     private int emittedResults;
     private long emissionStartMs;
 
@@ -75,7 +77,18 @@ final class TransactionBudget {
         return writer.isFull()
                 || context.isCommitRequested()
                 || size.isFull()
-                || (setbacks != null && setbacks.mustCommit());
+                || (setbacks != null && setbacks.mustCommit())
+                || isFullAfterLargeWrites();
+    }
+
+    /** Small records can update large rows, so one batch of records could fill the heap. */
+    private boolean isFullAfterLargeWrites() {
+        long writtenBytes = context.cursor().writtenBytes();
+        if (writtenBytes - checkedWrittenBytes < MAX_UNCHECKED_BYTES) {
+            return false;
+        }
+        checkedWrittenBytes = writtenBytes;
+        return context.uncommittedBytes() > maxBytes;
     }
 
     /**

@@ -47,6 +47,7 @@ public final class Cursor implements CurrentRecord {
 
     private boolean hasDecoratedNodes;
     private long effects;
+    private long writtenBytes;
     private @Nullable LargestWrite largestWrite;
     private @Nullable TaskTrace trace;
 
@@ -197,9 +198,15 @@ public final class Cursor implements CurrentRecord {
     @Override
     public void noteWrite(int sizeBytes) {
         effects++;
+        writtenBytes += sizeBytes;
         if (largestWrite != null) {
             largestWrite.written(sizeBytes);
         }
+    }
+
+    /** Returns the size of all store writes so far, including those that were replaced or rolled back. */
+    public long writtenBytes() {
+        return writtenBytes;
     }
 
     void reportWritesTo(LargestWrite largest) {
