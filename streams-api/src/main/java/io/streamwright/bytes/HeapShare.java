@@ -23,6 +23,8 @@ public enum HeapShare {
     ROW_BATCH(512, 4),
     /** The same from a supplied store, where each batch takes a scan of all rows. */
     SUPPLIED_ROW_BATCH(64),
+    /** The keys that a task reads ahead to correct an output. */
+    CORRECTED_KEYS_OF_A_TASK(512, 2),
     UNCOMMITTED_OUTPUT(16, 64),
     PRODUCER_BUFFERS(8, 256),
     SINK_BATCHES(16, 32),

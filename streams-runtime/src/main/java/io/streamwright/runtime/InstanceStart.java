@@ -147,7 +147,7 @@ final class InstanceStart {
                 log,
                 deployment.keyWatches(),
                 deployment.fills(),
-                task -> deployment.corrections().connect(task, threads.background()),
+                deployment.corrections().connector(threads.background()),
                 deployment.editedStores(),
                 deployment.formerTopics(),
                 inputs);

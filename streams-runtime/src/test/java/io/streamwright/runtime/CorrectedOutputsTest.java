@@ -29,6 +29,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.RestoreOptions;
@@ -321,6 +322,50 @@ final class CorrectedOutputsTest {
                 (topic, key) -> new String(key, 0, key.length - suffix.length(), StandardCharsets.UTF_8));
         return Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as(store)
                 .withKeySerde(mark.isEmpty() ? Serdes.String() : marked);
+    }
+
+    @Test
+    void severalTasksCorrect_oneOfEachInstanceReadsItsKeysAtATime() {
+        app.createTopic("wide", 6);
+        write(
+                "wide",
+                IntStream.range(0, 30)
+                        .mapToObj(number -> "o" + number + "=" + number)
+                        .toArray(String[]::new));
+        Function<String, Topology> countsIn = store -> {
+            var builder = new StreamsBuilder();
+            counts(store, store).add(builder.table("wide", Materialized.as("wide")), null);
+            return builder.build(settings);
+        };
+        run(countsIn.apply("first"));
+        List<Integer> together = new ArrayList<>();
+        app.wrapInstances(instance -> {
+            var opening = new AtomicInteger();
+            return Proxies.mapping(
+                    LogClient.class,
+                    instance,
+                    "forBookkeeping",
+                    (LogClient log) -> withSlowKeyReads(log, opening, together));
+        });
+
+        run(countsIn.apply("second"));
+
+        assertThat(together).hasSizeGreaterThan(2).containsOnly(1);
+        assertThat(table()).hasSize(30);
+    }
+
+    private LogClient withSlowKeyReads(LogClient log, AtomicInteger opening, List<Integer> together) {
+        return Proxies.around(LogClient.class, log, (method, arguments, call) -> {
+            if (method.equals("openReader")
+                    && StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getClassName().endsWith(".KeyBatch")))) {
+                together.add(opening.incrementAndGet());
+                app.cluster().timeline().sleep(500);
+                opening.decrementAndGet();
+            }
+            return call.get();
+        });
     }
 
     @Test

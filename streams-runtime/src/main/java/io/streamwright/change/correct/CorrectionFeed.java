@@ -3,6 +3,7 @@ package io.streamwright.change.correct;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.AgeLimits;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -102,8 +104,13 @@ public final class CorrectionFeed {
         LOG.warn("{}", TableOutput.warning(output, cause));
     }
 
-    /** Gives a new task its parts, if it has any. */
-    public void connect(TaskAccess task, Executor background) {
+    /** Returns what gives a new task its parts, if it has any. The tasks take turns to read their keys, since each read has a consumer. */
+    public Consumer<TaskAccess> connector(Executor background) {
+        Executor reads = MoreExecutors.newSequentialExecutor(background);
+        return task -> connect(task, background, reads);
+    }
+
+    private void connect(TaskAccess task, Executor background, Executor reads) {
         Entry.Corrections own = current;
         List<Part> parts = partsOf(
                 own,
@@ -115,7 +122,7 @@ public final class CorrectionFeed {
                     parts,
                     task,
                     nowMs -> current.isEmpty() || backlog.get().isProcessed(nowMs, background),
-                    (part, offset) -> BoundedLookup.send(background, () -> read(part, offset)));
+                    (part, offset) -> BoundedLookup.send(reads, () -> read(part, offset)));
             task.addKeeper(source);
             task.addSource(source);
         }

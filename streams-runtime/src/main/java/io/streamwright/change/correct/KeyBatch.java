@@ -1,5 +1,6 @@
 package io.streamwright.change.correct;
 
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.control.Correction;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
@@ -28,7 +29,7 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
     static final KeyBatch END = new KeyBatch(List.of(), OptionalLong.empty(), false);
     static final KeyBatch LOST = new KeyBatch(List.of(), OptionalLong.empty(), true);
 
-    private static final int MAX_HEAP_BYTES = 2 << 20;
+    private static final long MAX_HEAP_BYTES = HeapShare.CORRECTED_KEYS_OF_A_TASK.bytes();
     private static final int KEY_OVERHEAD_BYTES = 100;
 
     /** Reads a batch, and blocks meanwhile. Returns nothing if its keys were deleted. */

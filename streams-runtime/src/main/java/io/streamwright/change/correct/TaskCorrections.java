@@ -92,6 +92,9 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
         offset = hasBegun ? committed.get(OFFSET) : 0;
         failed.clear();
         failed.addAll(failedOutputs(id, Lists.transform(parts, Part::output), committed));
+        if (batch != null) {
+            batch.cancel(false);
+        }
         batch = null;
     }
 

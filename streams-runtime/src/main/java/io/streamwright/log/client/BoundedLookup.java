@@ -69,12 +69,14 @@ public final class BoundedLookup<K, V> {
         return requests.computeIfAbsent(key, any -> new Request<>(nowMs, send(calls, () -> lookUp.apply(key))));
     }
 
-    /** Starts a lookup, for a caller that bounds its wait itself. */
+    /** Starts a lookup, for a caller that bounds its wait itself. Cancelling its result omits a lookup that has not begun. */
     public static <V> CompletableFuture<V> send(Executor calls, Supplier<V> lookUp) {
         CompletableFuture<V> result = new CompletableFuture<>();
         calls.execute(() -> {
             try {
-                result.complete(lookUp.get());
+                if (!result.isCancelled()) {
+                    result.complete(lookUp.get());
+                }
             } catch (RuntimeException | Error failure) {
                 result.completeExceptionally(failure);
             }
