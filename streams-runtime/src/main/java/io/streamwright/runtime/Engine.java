@@ -15,6 +15,7 @@ import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
@@ -149,7 +150,7 @@ final class Engine {
                 background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
                 orders,
                 this::connectSources,
-                replays::lookUp);
+                search -> BoundedLookup.send(background, () -> search.apply(log.forBookkeeping())));
         this.purge = new RecordPurge(
                 log.topics(),
                 log.blockingCalls(),

@@ -3,6 +3,7 @@ package io.streamwright.change.replay;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.fill.Fills;
@@ -48,6 +49,7 @@ public final class ReplayFeed {
     private final Blueprint topology;
     private final LogClient log;
     private final Executor background;
+    private final Executor searches;
     private final Supplier<RowPaths> paths;
     private final Supplier<UpdatePaths> updates;
     private final Supplier<EditMarks> edits;
@@ -80,6 +82,7 @@ public final class ReplayFeed {
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
         this.edits = Suppliers.memoize(() -> EditMarks.in(fills.recorded()));
         this.background = background;
+        this.searches = MoreExecutors.newSequentialExecutor(background);
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
     }
 
@@ -220,8 +223,8 @@ public final class ReplayFeed {
         return new Batch(replays, OptionalLong.empty());
     }
 
-    /** Runs a search of the log in the background. */
+    /** Runs a search of the log in the background. One runs at a time, since each has a consumer. */
     public <T> CompletableFuture<T> lookUp(Function<LogClient, T> search) {
-        return BoundedLookup.send(background, () -> search.apply(log));
+        return BoundedLookup.send(searches, () -> search.apply(log));
     }
 }

@@ -410,6 +410,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     private void dropBatch() {
+        objections.cancel(false);
         batch = List.of();
         outcomes.clear();
         isOvertaken.clear();
