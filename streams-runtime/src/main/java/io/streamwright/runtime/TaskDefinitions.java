@@ -55,6 +55,7 @@ final class TaskDefinitions {
     private final Set<String> editedStores;
     private final Set<String> formerTopics;
     private final GapChecks gaps;
+    private final TopicSamples samples;
 
     TaskDefinitions(AppServices services, LogClient log) {
         this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), Set.of(), gap -> {});
@@ -71,6 +72,7 @@ final class TaskDefinitions {
             GapChecks gaps) {
         this.formerTopics = formerTopics;
         this.gaps = gaps;
+        this.samples = new TopicSamples(log, ReaderOptions.Purpose.RESTORE);
         this.editedStores = editedStores;
         this.fills = fills;
         this.corrections = corrections;
@@ -116,7 +118,7 @@ final class TaskDefinitions {
                 globals,
                 offsetResets(spec),
                 offsetHistory::checkUncommittedInput,
-                new TopicSamples(log, ReaderOptions.Purpose.RESTORE),
+                samples,
                 gaps);
     }
 

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a few of the oldest and the newest records of a topic, on {@link LogClient#blockingCalls}. Thread-safe. */
 public final class TopicSamples {
@@ -29,14 +30,28 @@ public final class TopicSamples {
     private final LogClient log;
     private final ReaderOptions options;
 
+    // Guarded by this.
+    private final Map<String, CompletableFuture<ListMultimap<TopicPartition, LogRecord>>> latest = new HashMap<>();
+
     public TopicSamples(LogClient log, ReaderOptions.Purpose purpose) {
         this.log = log;
         this.options = ReaderOptions.DEFAULT.with(purpose);
     }
 
-    /** Starts to read a sample. Partitions that do not respond soon are left out. */
-    public CompletableFuture<ListMultimap<TopicPartition, LogRecord>> of(String topic) {
-        return BoundedLookup.send(log.blockingCalls(), () -> read(topic));
+    /**
+     * Returns the topic's latest sample, or starts to read one. An outage makes all tasks ask at once, so they share it and must not change
+     * it. Partitions that do not respond soon are left out.
+     *
+     * @param known the sample that the caller has already
+     */
+    public synchronized CompletableFuture<ListMultimap<TopicPartition, LogRecord>> of(
+            String topic, @Nullable CompletableFuture<?> known) {
+        CompletableFuture<ListMultimap<TopicPartition, LogRecord>> sample = latest.get(topic);
+        if (sample == null || sample.equals(known) || sample.isCompletedExceptionally()) {
+            sample = BoundedLookup.send(log.blockingCalls(), () -> read(topic));
+            latest.put(topic, sample);
+        }
+        return sample;
     }
 
     private ListMultimap<TopicPartition, LogRecord> read(String topic) {

@@ -52,6 +52,7 @@ final class OutageCheck {
     private final Deque<Control> sampled = new ArrayDeque<>();
 
     private @Nullable CompletableFuture<ListMultimap<TopicPartition, LogRecord>> nextSample;
+    private @Nullable CompletableFuture<?> lastSample;
     private long nextSampleMs = Long.MIN_VALUE;
     private @Nullable Control lastAccepted;
 
@@ -111,10 +112,11 @@ final class OutageCheck {
 
     private Deque<Control> sampleOf(String topic) {
         if (nextSample == null && clock.monotonicMs() >= nextSampleMs) {
-            nextSample = samples.of(topic);
+            nextSample = samples.of(topic, lastSample);
         }
         CompletableFuture<ListMultimap<TopicPartition, LogRecord>> arriving = nextSample;
         if (arriving != null && arriving.isDone()) {
+            lastSample = arriving;
             nextSample = null;
             sampled.clear();
             try {
