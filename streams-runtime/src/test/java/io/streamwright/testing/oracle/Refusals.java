@@ -17,15 +17,18 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 .filter(line -> line.startsWith("  "))
                 .toList();
         boolean isUnchanged = deployed.isEmpty() || Iterables.getLast(deployed).equals(next);
-        if (isUnchanged || findings.isEmpty() || !findings.stream().allMatch(this::isJustified)) {
+        if (isUnchanged
+                || findings.isEmpty()
+                || !findings.stream().allMatch(finding -> isJustified(finding, findings))) {
             throw new Violation(DOCUMENTED, refusal.getMessage());
         }
     }
 
-    private boolean isJustified(String finding) {
+    private boolean isJustified(String finding, List<String> all) {
         Version running = Iterables.getLast(deployed);
         if (finding.startsWith("  topic ")) { // its unread records may be needed by a table that is not rebuilt
-            return next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
+            return all.stream().anyMatch(this::followsRenumberedStore)
+                    || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
                 || hasOtherSerde(finding, running, next)
