@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -52,8 +53,23 @@ public interface OperatorClock {
     /**
      * Announces that the operator may hold a result beyond the time at which it is due, and that it reports the first such
      * time to {@link #holdsResultsUntil}. The operators behind it then wait for that result.
+     *
+     * @param closedEndMs gives the window end up to which the operator has stopped waiting for an idle input, or {@link #NONE}
      */
-    default void mayHoldDueResults() {}
+    default void mayHoldDueResults(LongSupplier closedEndMs) {}
+
+    /**
+     * Returns the window end up to which the operator must not wait for an idle input, or {@link #NONE}. During a switch, that
+     * includes the windows for which the other application has stopped waiting.
+     */
+    default long closedEndMs() {
+        return NONE;
+    }
+
+    /** Returns whether the wall clock must have no effect, as in a drain, which silences all inputs. */
+    default boolean holdsWallClock() {
+        return false;
+    }
 
     /** Returns whether another application is about to take over, which may have merged the held updates of a table differently. */
     default boolean isSwitching() {

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *
  * <p>Equal offsets do not give equal times, because watermarks follow silent partitions by the wall clock. A window between the two times
  * would be emitted twice or never. So the slower side takes the time of the faster, which it could have reached by itself. Operators are
- * raised upstream first, so that their results are not late downstream.
+ * raised upstream first, so that their results are not late downstream. The same goes for the windows that a suppression has closed
+ * because one of its inputs was idle.
  */
 final class TimeAlignment {
     private static final Pattern GENERATED = Pattern.compile("\\d{10}");
@@ -98,18 +99,23 @@ final class TimeAlignment {
     private void align(Pair pair) {
         if (pair.isComparable() && !(pair.emitsByTime() && reachesOtherOutputs(pair))) {
             pair.original.forEach((partition, one) -> {
-                long otherMs =
-                        Objects.requireNonNull(pair.shadow.get(partition)).timeMs();
-                if (one.timeMs() < otherMs) {
-                    forOriginal.put(partition, pair.originalStore, otherMs);
-                } else if (otherMs < one.timeMs()) {
-                    forShadow.put(partition, pair.shadowStore, one.timeMs());
-                }
+                OperatorTime other = Objects.requireNonNull(pair.shadow.get(partition));
+                raise(forOriginal.row(partition), pair.originalStore, one, other);
+                raise(forShadow.row(partition), pair.shadowStore, other, one);
             });
         } else if (pair.emitsByTime() || pair.shadow.isEmpty()) {
             // A suppression shows any other difference of its window itself.
 
             unmatched.add(pair.shadowStore);
+        }
+    }
+
+    private static void raise(Map<String, Long> floors, String store, OperatorTime own, OperatorTime other) {
+        if (own.timeMs() < other.timeMs()) {
+            floors.put(store, other.timeMs());
+        }
+        if (own.awaitedEndMs() >= 0 && own.awaitedEndMs() < other.awaitedEndMs()) {
+            floors.put(OperatorTime.closedFloorOf(store), other.awaitedEndMs() - 1);
         }
     }
 

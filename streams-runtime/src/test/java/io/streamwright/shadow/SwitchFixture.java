@@ -146,7 +146,11 @@ abstract class SwitchFixture {
     }
 
     ShadowSwitch tool(Map<?, ?> settings) {
-        LogProvider ofRunning = Proxies.mapping(
+        return ShadowSwitch.of(settings, logOfRunning()).withProgress(lines::add);
+    }
+
+    LogProvider logOfRunning() {
+        return Proxies.mapping(
                 LogProvider.class,
                 shadow.logOfTools(SimulatedInstance::withFrequentLookups),
                 "open",
@@ -156,7 +160,6 @@ abstract class SwitchFixture {
                     }
                     return method.equals("topics") ? topicsOfTool.apply(log.topics()) : call.get();
                 }));
-        return ShadowSwitch.of(settings, ofRunning).withProgress(lines::add);
     }
 
     void run(ShadowSwitch tool) {

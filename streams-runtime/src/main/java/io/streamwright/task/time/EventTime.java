@@ -87,7 +87,6 @@ public final class EventTime implements TableGate.Upstream {
     /** How long after the last transaction a pass is due; empty if it would change nothing. */
     private OptionalLong passAfterMs = OptionalLong.empty();
 
-    private boolean holdsWallClock;
     private long markId;
     private boolean transactionOpen;
     private long markedNewestMs;
@@ -198,7 +197,7 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Stops the times that the orders hold, and lets the others go on. It takes effect in the next commit. */
     public void obey(Orders orders) {
-        holdsWallClock = orders.holds(Hold.WALL_CLOCK);
+        clocks.holdWallClock(orders.holds(Hold.WALL_CLOCK));
         markId = orders.markId().orElse(0);
         int partition = queues.iterator().next().partition().partition();
         Map<String, Long> floors =
@@ -246,12 +245,13 @@ public final class EventTime implements TableGate.Upstream {
             return;
         }
         Progress read = monitor.latest(nowMs, othersWait || isUrgent);
-        Progress latest = holdsWallClock && read.usesSilence() ? progress : read; // it is older than the orders
+        Progress latest =
+                clocks.holdsWallClock() && read.usesSilence() ? progress : read; // it is older than the orders
         boolean isNew = latest.reading().number() != progress.reading().number();
         boolean changed = latest.version() != progress.version() || (isNew && advancesWhenIdle);
         progress = latest;
         if (isNew) {
-            long earlierLeaderMs = highest(input -> input.update(latest, holdsWallClock));
+            long earlierLeaderMs = highest(input -> input.update(latest, clocks.holdsWallClock()));
             inputs.values().forEach(input -> input.follow(latest, earlierLeaderMs));
             clocks.share(latest.shared());
             decideUrgency();

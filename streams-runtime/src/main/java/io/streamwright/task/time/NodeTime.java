@@ -383,7 +383,12 @@ public final class NodeTime {
                     expiresRows()
                             ? OperatorTime.byRow(streamTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt())
                             : new OperatorTime(
-                                    clock.timeMs(), clock.newestMs(), depth.getAsInt(), clock.rule(), clock.dueMs()));
+                                    clock.timeMs(),
+                                    clock.newestMs(),
+                                    depth.getAsInt(),
+                                    clock.rule(),
+                                    clock.dueMs(),
+                                    clock.mayBeOverdue() ? clock.closedEndMs() + 1 : SavedTimes.NONE));
         }
     }
 

@@ -49,6 +49,7 @@ public final class OperatorClocks {
     private List<NodeTime> working = List.of();
     private boolean paused;
     private boolean isHeld;
+    private boolean holdsWallClock;
     private boolean mayBeCut;
     private boolean mayHaveGoneBack;
     private long mark;
@@ -128,6 +129,14 @@ public final class OperatorClocks {
         return working.isEmpty()
                 ? List.of()
                 : working.stream().filter(at).map(NodeTime::work).toList();
+    }
+
+    void holdWallClock(boolean holds) {
+        holdsWallClock = holds;
+    }
+
+    boolean holdsWallClock() {
+        return holdsWallClock;
     }
 
     void cutAt(@Nullable Map<String, Long> floors) {

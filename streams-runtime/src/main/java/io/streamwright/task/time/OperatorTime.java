@@ -11,8 +11,10 @@ import java.util.Optional;
  * @param depth exceeds that of every such operator before it
  * @param rule a hash of how its results become due, or {@link #NO_RESULTS} if time only makes its input late
  * @param dueMs when the result is due that the operator has announced, which for a suppression is its first; negative if there is none
+ * @param awaitedEndMs the first window end for which a suppression still waits for an idle input; negative for an operator that never
+ *     waits for one, and in earlier releases
  */
-public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long dueMs) {
+public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long dueMs, long awaitedEndMs) {
     /** The name of the number of a task's operators. */
     public static final String COUNT = "cut/operators";
 
@@ -31,10 +33,16 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long
     private static final String NEWEST = "cut/newest/";
     private static final String KIND = "cut/kind/";
     private static final String DUE = "cut/due/";
+    private static final String AWAITED = "cut/awaited/";
+
+    /** Returns the name of the floor up to whose window end a suppression must stop waiting for an idle input. No store has such a name. */
+    public static String closedFloorOf(String store) {
+        return "closed/" + store;
+    }
 
     /** For an operator whose due times are in its rows. */
     static OperatorTime byRow(long timeMs, long newestMs, int depth) {
-        return new OperatorTime(timeMs, newestMs, depth, BY_ROW, SavedTimes.NONE);
+        return new OperatorTime(timeMs, newestMs, depth, BY_ROW, SavedTimes.NONE, SavedTimes.NONE);
     }
 
     public static Optional<OperatorTime> in(SavedTimes saved, String store) {
@@ -46,7 +54,8 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long
                         saved.get(NEWEST + store),
                         (int) (kind >> Integer.SIZE),
                         (int) kind,
-                        saved.get(DUE + store)));
+                        saved.get(DUE + store),
+                        saved.get(AWAITED + store)));
     }
 
     void saveIn(SavedTimes saved, String store) {
@@ -55,6 +64,9 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long
         saved.put(KIND + store, ((long) depth << Integer.SIZE) | Integer.toUnsignedLong(rule));
         if (dueMs >= 0) {
             saved.put(DUE + store, dueMs);
+        }
+        if (awaitedEndMs >= 0) {
+            saved.put(AWAITED + store, awaitedEndMs);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,10 @@ final class SharedClock implements OperatorClock {
     /** Null unless the operator holds results. */
     private @Nullable LongUnaryOperator dueMs;
 
+    /** Null unless the operator waits for an idle input by the wall clock. */
+    private @Nullable LongSupplier ownClosedEndMs;
+
     private boolean acceptsOld;
-    private boolean mayBeOverdue;
     private boolean waits;
     private long newestMs;
     private long timeMs;
@@ -183,7 +186,7 @@ final class SharedClock implements OperatorClock {
      * delays the time of its inputs, and while those are idle their limit: otherwise it would stop all nodes behind it.
      */
     Watermark behind(Watermark input) {
-        boolean isOverdue = mayBeOverdue && !input.idle() && dueMs() != NONE && dueMs() <= timeMs;
+        boolean isOverdue = mayBeOverdue() && !input.idle() && dueMs() != NONE && dueMs() <= timeMs;
         long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.limitMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
@@ -224,8 +227,20 @@ final class SharedClock implements OperatorClock {
     }
 
     @Override
-    public void mayHoldDueResults() {
-        mayBeOverdue = true;
+    public void mayHoldDueResults(LongSupplier closedEndMs) {
+        ownClosedEndMs = closedEndMs;
+    }
+
+    @Override
+    public long closedEndMs() {
+        return ownClosedEndMs == null
+                ? NONE
+                : Math.max(ownClosedEndMs.getAsLong(), task.floorMs(OperatorTime.closedFloorOf(store)));
+    }
+
+    @Override
+    public boolean holdsWallClock() {
+        return task.holdsWallClock();
     }
 
     @Override
@@ -256,7 +271,7 @@ final class SharedClock implements OperatorClock {
 
     /** Returns whether the operator waits for an idle input by the wall clock. */
     boolean mayBeOverdue() {
-        return mayBeOverdue;
+        return ownClosedEndMs != null;
     }
 
     boolean holdsResults() {

@@ -53,7 +53,7 @@ class SharedClockTest {
     @Test
     void overdueResultLowersTheWatermark_clockKeepsItsTime() {
         assertThat(clock.timeMs()).isEqualTo(90);
-        holder.mayHoldDueResults();
+        holder.mayHoldDueResults(() -> OperatorClock.NONE);
         holder.holdsResultsUntil(newestMs -> 51);
 
         passAt(100);

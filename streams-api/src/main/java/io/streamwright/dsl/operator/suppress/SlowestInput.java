@@ -1,10 +1,12 @@
 package io.streamwright.dsl.operator.suppress;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.WindowedTable;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.topology.FormerProgress;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.Map;
  * aggregation must have closed a window first.
  *
  * <p>An idle aggregation is not waited for, or a low-traffic input would stall all results. Its later updates to
- * emitted windows are dropped as late.
+ * emitted windows are dropped as late. None is idle while the wall clock is held, and the wait starts over afterwards.
  *
  * <p>Confined to the task's thread.
  */
@@ -30,14 +32,16 @@ final class SlowestInput {
     private final OperatorNotes context;
     private final UpstreamWindows upstream;
     private final String buffer;
+    private final OperatorClock clock;
     private final String closedName;
     private final List<FormerProgress<Object>> formerlyClosed;
     private final Map<String, Progress> progressByStore = new HashMap<>();
 
-    SlowestInput(ProcessingContext context, UpstreamWindows upstream, String buffer) {
+    SlowestInput(ProcessingContext context, UpstreamWindows upstream, String buffer, OperatorClock clock) {
         this.context = OperatorNotes.of(context);
         this.upstream = upstream;
         this.buffer = buffer;
+        this.clock = clock;
         this.closedName = "closed/" + buffer;
         this.formerlyClosed = upstream.aggregations().stream()
                 .map(input -> this.context.<Object>formerProgress(input.store(), closedName))
@@ -57,6 +61,11 @@ final class SlowestInput {
         }
     }
 
+    /** Returns the window end up to which the suppression has stopped waiting for an idle aggregation; negative if it never has. */
+    long closedEndMs() {
+        return context.closedMs(buffer);
+    }
+
     /** Returns what must be logged with emitted results, so that {@link #isLate} does not depend on offset metadata. */
     Map<String, Long> progress() {
         return Map.of(closedName, context.closedMs(buffer));
@@ -67,16 +76,28 @@ final class SlowestInput {
      * when upstream operators have forwarded their cached updates.
      */
     long finalEndMs(long maxEndMs) {
+        if (clock.holdsWallClock()) {
+            progressByStore.clear();
+        }
         long endMs = Math.min(maxEndMs, upstream.settledEndMs(context, this::isAwaited));
+        if (clock.closedEndMs() >= 0) {
+            long heldEndMs = upstream.settledEndMs(context, SlowestInput::holdsResults);
+            endMs = Math.max(endMs, Longs.min(maxEndMs, heldEndMs, clock.closedEndMs()));
+        }
         if (endMs > upstream.settledEndMs(context, any -> true)) {
             context.closed(buffer, endMs);
         }
         return endMs;
     }
 
+    /** Even when idle, such an aggregation has records that were on time and are not emitted yet. */
+    private static boolean holdsResults(WindowedTable input) {
+        return input.closing().emitsFinal();
+    }
+
     private boolean isAwaited(WindowedTable input) {
-        if (input.closing().emitsFinal()) {
-            return true; // even when idle, it has records that were on time and are not emitted yet
+        if (holdsResults(input) || clock.holdsWallClock()) {
+            return true;
         }
         Progress now = new Progress(input.closedEndMs(context), context.currentSystemTimeMs());
         Progress last = progressByStore.merge(input.store(), now, (old, next) -> old.endMs == next.endMs ? old : next);

@@ -79,9 +79,9 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         }
         if (rule.untilWindowCloses
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
-            slowest = new SlowestInput(context, upstream, rule.store);
+            slowest = new SlowestInput(context, upstream, rule.store, clock);
             slowest.reconcile();
-            clock.mayHoldDueResults();
+            clock.mayHoldDueResults(slowest::closedEndMs);
         }
         if (opened.records() > 0) {
             logger.info(
