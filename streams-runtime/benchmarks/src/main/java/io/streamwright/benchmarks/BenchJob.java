@@ -96,7 +96,7 @@ public final class BenchJob extends Job {
 
     @Option(
             names = "--idle",
-            description = "Also measures the requests and CPU of the workload partitions after its input has ended.")
+            description = "Also measures the requests and CPU of the workload partitions after five idle minutes.")
     boolean idle;
 
     @Option(

@@ -33,8 +33,11 @@ final class LedgerRun {
     private static final Duration SILENCE_LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
-    /** The longest interval of either engine's periodic requests, and the time in which they slow down when idle. */
-    private static final Duration IDLE_WAIT = Duration.ofSeconds(30);
+    /** Lets the JIT compilers finish, and the periodic requests slow down. */
+    private static final Duration IDLE_WAIT = Duration.ofMinutes(5);
+
+    /** Twice the longest interval of either engine's periodic requests. */
+    private static final Duration IDLE_MEASUREMENT = Duration.ofMinutes(1);
 
     private final Trial trial;
     private final Payments payments;
@@ -137,7 +140,7 @@ final class LedgerRun {
     private LedgerCost.Load runIdle(TrialProcess process, BrokerMeter meter) throws IOException, InterruptedException {
         Thread.sleep(IDLE_WAIT.toMillis());
         Sample first = sample(process, meter);
-        Thread.sleep(IDLE_WAIT.toMillis());
+        Thread.sleep(IDLE_MEASUREMENT.toMillis());
         return sample(process, meter).since(first);
     }
 
