@@ -71,8 +71,11 @@ final class WorkSources {
         return exclusive != null;
     }
 
-    /** Returns whether a source can run a unit now. */
+    /** Returns whether a source can run a unit now, or the exclusive one must give the task back. It can finish without a unit. */
     boolean isDue(long nowMs) {
+        if (exclusive != null && !exclusive.holdsInput()) {
+            return true;
+        }
         for (WorkSource source : all) {
             if (mayRun(source, nowMs)) {
                 return true;

@@ -22,6 +22,8 @@ import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.errors.ProducerRetriableTransactionException;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.FetchedRecords;
@@ -51,6 +53,7 @@ import io.streamwright.testing.Warnings;
 import io.streamwright.topology.Blueprint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,12 +63,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -148,6 +154,25 @@ final class CompactedInputTest {
         assertThat(run()).isEqualTo("124");
         assertThat(harness.read("rows")).noneMatch(row -> row.contains("null"));
         assertThat(save().describe()).noneMatch(line -> line.startsWith("edits"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void keySerdeFailsOnceAfterTheRestore_taskGoesOn(int failingCall) throws InterruptedException {
+        var callsLeft = new AtomicInteger(-1);
+        Serde<String> keys = Serdes.serdeFrom(Serdes.String().serializer(), (topic, key) -> {
+            if (callsLeft.decrementAndGet() == 0) {
+                throw new ProducerRetriableTransactionException("the registry is down");
+            }
+            return new String(key, StandardCharsets.UTF_8);
+        });
+        Savepoint backup = runAndSave(sumOfTable("all", keys));
+        harness.write("in", "bob", "21");
+        tool().restore(backup, OVERWRITING);
+        callsLeft.set(failingCall);
+
+        assertThat(run()).isEqualTo("121");
+        assertThat(callsLeft).hasValueLessThanOrEqualTo(0);
     }
 
     @Test
@@ -619,8 +644,13 @@ final class CompactedInputTest {
     }
 
     private Topology sumOfTable(String optimization) {
+        return sumOfTable(optimization, Serdes.String());
+    }
+
+    private Topology sumOfTable(String optimization, Serde<String> keys) {
         var builder = new StreamsBuilder();
-        KTable<String, String> table = builder.table("in", Materialized.as(Stores.inMemoryKeyValueStore("table")));
+        KTable<String, String> table = builder.table(
+                "in", Consumed.with(keys, Serdes.String()), Materialized.as(Stores.inMemoryKeyValueStore("table")));
         table.toStream().to("rows");
         table.groupBy((key, value) -> KeyValue.pair("all", value))
                 .reduce(
