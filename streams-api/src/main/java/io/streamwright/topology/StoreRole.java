@@ -28,11 +28,12 @@ public record StoreRole(HeldData data, String shape, boolean isTimed, boolean ma
     public static final String WITH_DUPLICATES = "window store with duplicates";
     public static final String JOIN_BUFFER = "join buffer";
     public static final String VERSIONED_STORE = "versioned store";
+    public static final String CUSTOM_STORE = "custom store";
 
     static StoreRole of(StoreNode store) {
         return store.builder() instanceof SpecifiedStoreBuilder<?> builder
                 ? builder.spec().match(new OfSpec(store.content().windows()))
-                : new StoreRole(new HeldData(RowKind.TABLE, Map.of()), "custom store", false, false, false);
+                : new StoreRole(new HeldData(RowKind.TABLE, Map.of()), CUSTOM_STORE, false, false, false);
     }
 
     public RowKind kind() {

@@ -120,6 +120,19 @@ final class DeploymentCheckTest {
                         plain()));
     }
 
+    @Test
+    void keysWouldLackTheirWindows_isRefusedAlsoIfNotStrict() throws InterruptedException {
+        String[] lenient = {"streamwright.strict", "false"};
+        run(topology(sessions(MINUTE)));
+
+        assertThatThrownBy(() -> run(topology(windowed(MINUTES)), lenient))
+                .isInstanceOf(IncompatibleDeploymentException.class);
+        run(topology(plain()), lenient);
+        assertThatThrownBy(() -> run(topology(windowed(MINUTES)), lenient))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContaining("was a key-value store and is now a window store");
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("incompatibleChanges")
     void incompatibleStore_isRefusedOnAnEmptyDiskAndNothingChanges(String reason, Aggregation before, Aggregation after)

@@ -386,6 +386,9 @@ public final class DeploymentCheck {
                                     && compatibility.mayHaveRows(now)
                                     && !pending.isEmptyHolder(store),
                             report));
+            if (old != null && conflict.isPresent() && compatibility.hasKeysWithoutItsWindows(old, now)) {
+                report.unrestorable(name);
+            }
             boolean hasSameFormat = conflict.isEmpty()
                     || (old != null
                             && old.shape().equals(now.shape())

@@ -33,8 +33,8 @@ public final class DeploymentReport {
     private final List<String> orphaned = new ArrayList<>();
     private final List<String> incompatible = new ArrayList<>();
 
-    /** Whether an incompatible change concerns a feature that Kafka Streams lacks, and is refused whatever the strictness. */
-    private boolean concernsAddition;
+    /** Whether an incompatible change is refused whatever the strictness: Kafka Streams lacks the feature, or could not run it either. */
+    private boolean isNeverTolerated;
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -85,8 +85,13 @@ public final class DeploymentReport {
         }
     }
 
+    /** Notes that an incompatible store cannot even be restored from its changelog. */
+    void unrestorable(String store) {
+        isNeverTolerated |= !accepts(Kind.STATE, store);
+    }
+
     void abandoned(String store, RowKind work, String reason) {
-        concernsAddition |= work == RowKind.CALLS || work.hasTimers();
+        isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
                 Kind.PENDING,
                 store,
@@ -98,7 +103,7 @@ public final class DeploymentReport {
     }
 
     void unforwarded(String store) {
-        concernsAddition = true;
+        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 store,
@@ -106,7 +111,7 @@ public final class DeploymentReport {
     }
 
     void unwritten(String sink, long offsets) {
-        concernsAddition = true;
+        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 "sink",
@@ -131,7 +136,7 @@ public final class DeploymentReport {
     }
 
     void replacedTooEarly(String former, String successor, String reason, String remedy) {
-        concernsAddition = true;
+        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 "topic",
@@ -155,7 +160,7 @@ public final class DeploymentReport {
     }
 
     boolean isCompatible() {
-        return incompatible.isEmpty() || (strictness == Strictness.LENIENT && !concernsAddition);
+        return incompatible.isEmpty() || (strictness == Strictness.LENIENT && !isNeverTolerated);
     }
 
     void requireCompatible() {

@@ -5,12 +5,14 @@ import io.streamwright.assign.PartitionChanges;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogTopics;
+import io.streamwright.topology.StoreRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,17 @@ final class StoreCompatibility {
                 .or(() -> changedOwner(before, now).filter(any -> inheritsRows))
                 .or(() -> changedPartitions(before, now).filter(any -> !before.isOrphaned() || mayHaveRows(now)))
                 .or(() -> changedTopic(before, now));
+    }
+
+    /** Returns whether a store would take the last bytes of its former keys for their windows, if those keys are long enough at all. */
+    boolean hasKeysWithoutItsWindows(StoreRecord before, StoreRecord now) {
+        return !before.shape().equals(StoreRole.CUSTOM_STORE)
+                && Stream.of("window store", "session store")
+                        .anyMatch(type ->
+                                now.shape().startsWith(type) && !before.shape().startsWith(type))
+                && now.hasOwnChangelog()
+                && now.topic().equals(before.topic())
+                && mayHaveRows(now);
     }
 
     /** Returns whether an earlier run may have written to a store. */
