@@ -45,6 +45,9 @@ final class EventJudge {
     /** The offsets of the output at which a switch may have lost or repeated what depends on timing. */
     private final NavigableSet<Long> seams = new TreeSet<>();
 
+    /** The last such offset for each key whose row only the shadow may have expired by then, so that its tombstone is lost. */
+    private final Map<String, Long> expiredInShadowBefore = new HashMap<>();
+
     EventJudge(RandomTopology generated, SimulatedRun run, Tally tally) {
         this.generated = generated;
         this.run = run;
@@ -89,8 +92,16 @@ final class EventJudge {
         };
     }
 
-    void acceptSeam(long offset) {
+    /** Takes the records of the shadow's copy too. The order of a key's updates decides when its row expires. */
+    void acceptSeam(long offset, List<LogRecord> copy) {
         seams.add(offset);
+        Map<String, Long> rows = new HashMap<>();
+        copy.stream().map(SimulatedApp::decode).forEach(update -> rows.put(update.key(), update.value()));
+        rows.forEach((key, value) -> {
+            if (value == null && key.startsWith(RandomTopology.EXPIRING + " ")) {
+                expiredInShadowBefore.put(key, offset);
+            }
+        });
     }
 
     boolean hasEverReplayed() {
@@ -115,7 +126,7 @@ final class EventJudge {
             generated.failures().checkTotals(results());
         } else {
             checkNothingIsLate();
-            generated.compareResults(results(), any -> true);
+            generated.compareResults(withoutExpiredInShadow(), any -> true);
             compareTimed();
             run.auditSinks();
             compareDeadLetters();
@@ -126,6 +137,15 @@ final class EventJudge {
         compareSuperseded();
         generated.globals().ifPresent(globals -> globals.checkEnd(app));
         generated.registry().checkEnd();
+    }
+
+    private List<TestRecord<String, Long>> withoutExpiredInShadow() {
+        return output.current().stream()
+                .filter(record -> record.offset()
+                        >= expiredInShadowBefore.getOrDefault(
+                                SimulatedApp.decode(record).key(), 0L))
+                .map(SimulatedApp::decode)
+                .toList();
     }
 
     private void compareTimed() {

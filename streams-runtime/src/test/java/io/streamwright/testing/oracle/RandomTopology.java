@@ -30,6 +30,9 @@ import org.apache.kafka.common.serialization.Serdes;
 
 /** A generated topology with its input, and the results of a batch computation for every stream and table in it. */
 final class RandomTopology {
+    /** The name of the table with a time to live. */
+    static final String EXPIRING = "expire";
+
     /** The input of a pipeline that has nothing to do with the others. */
     static final String UNRELATED = "unrelated";
 
@@ -189,7 +192,7 @@ final class RandomTopology {
         }
         step(
                 Feature.TIME_TO_LIVE,
-                "expire",
+                EXPIRING,
                 () -> tables.expire(streams.pickRecent()).ifPresent(results::add));
         step(
                 Feature.FAILING_RECORDS,

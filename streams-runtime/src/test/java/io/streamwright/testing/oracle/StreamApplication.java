@@ -13,6 +13,7 @@ import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -509,7 +510,8 @@ final class StreamApplication implements Application {
             ofSuccessor = Optional.of(versions.get(own).service())
                     .filter(any -> shifts.size() == 1 && !choices.has(Feature.CHAIN));
             if (attempts.hasAccepted("wall-clock")) {
-                judge.acceptSeam(attempts.seam());
+                judge.acceptSeam(
+                        attempts.seam(), app.committedRecords(new ShadowTopics(app.id()).copyOf(Draft.OUTPUT)));
             }
         }
     }
