@@ -126,7 +126,7 @@ final class TaskOrders implements OffsetKeeper {
         return Optional.of(new DrainMark(
                 applied.markId().getAsLong(),
                 allPartitions.getAsInt(),
-                time.hasPendingResults()
+                time.hasPendingResults() || time.awaitsReading()
                         ? DrainMark.State.BUSY
                         : waits ? DrainMark.State.WAITING : DrainMark.State.IDLE));
     }

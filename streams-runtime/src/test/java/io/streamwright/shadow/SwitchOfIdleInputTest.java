@@ -14,14 +14,16 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.runtime.SimulatedApp;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks drains and switches of a suppression behind a join, which waits a minute for a side that gets no records. */
+/** Checks drains and switches while a suppression waits: for a watermark, or for a side of a join that gets no records. */
 @Tag("slow")
 final class SwitchOfIdleInputTest extends SwitchFixture {
     private static final long LEFT = 1;
@@ -42,6 +44,29 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
         writeAt(32, RIGHT);
 
         assertThat(values("out")).containsExactly(LEFT + 2 * RIGHT);
+    }
+
+    @Test
+    void watermarkIsSlowToArrive_drainWaitsForItsResults() {
+        startOriginal(builder -> builder.<String, Long>stream("in")
+                .groupBy((key, value) -> "all")
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(10)))
+                .reduce(Long::sum)
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, sum) -> window.key())
+                .to("out"));
+        writeAt(9, LEFT);
+        original.instances().forEach(instance -> instance.background().fail(30_000));
+        // One key for each partition, since none counts as idle in a drain.
+        original.write(List.of(
+                new ProducerRecord<>("in", null, 30_000L, "a", RIGHT),
+                new ProducerRecord<>("in", null, 30_000L, "d", RIGHT)));
+        original.runFor(1_000);
+
+        SimulatedDrain.run(
+                ApplicationDrain.of(original.settingsOfTools(), logOfRunning()), Duration.ofMinutes(5), time());
+
+        assertThat(values("out")).containsExactly(LEFT);
     }
 
     @ParameterizedTest

@@ -228,8 +228,8 @@ public final class DrainRun {
                 Maps.filterValues(marks, mark -> mark.state() != State.IDLE).keySet();
         return busy.isEmpty()
                 ? Optional.empty()
-                : Optional.of("calls, fills or results are pending for " + RunningInstances.list(busy) + " on "
-                        + ownersOf(busy));
+                : Optional.of("calls, fills, results or watermarks are pending for " + RunningInstances.list(busy)
+                        + " on " + ownersOf(busy));
     }
 
     private String ownersOf(Set<TopicPartition> inputs) {

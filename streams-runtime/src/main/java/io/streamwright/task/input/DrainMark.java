@@ -19,7 +19,7 @@ public record DrainMark(long drainId, long partitions, State state) {
     public enum State {
         /** It has no work beyond what its offsets show. */
         IDLE,
-        /** It has pending calls, rows to send or results to emit. */
+        /** It has pending calls, rows to send or results to emit, or has yet to learn its event time. */
         BUSY,
         /** Its next record must come after input that the drain holds back. */
         WAITING

@@ -87,6 +87,9 @@ public final class EventTime implements TableGate.Upstream {
     /** How long after the last transaction a pass is due; empty if it would change nothing. */
     private OptionalLong passAfterMs = OptionalLong.empty();
 
+    /** The number of the first reading that has certainly begun after the task's last records. */
+    private long freshReading;
+
     private long markId;
     private boolean transactionOpen;
     private long markedNewestMs;
@@ -126,6 +129,7 @@ public final class EventTime implements TableGate.Upstream {
         newestMs = partitionTimeMs();
         taskTime.advance(saved.get(STREAM_TIME, newestMs));
         savedOffsetSum = offsetSum();
+        freshReading = monitor.firstUnstartedReading();
         transactionOpen = false;
         initOperators.run();
         decideWaits();
@@ -399,6 +403,9 @@ public final class EventTime implements TableGate.Upstream {
         if (needsReadings) {
             decideUrgency();
         }
+        if (hasMovedOffsets()) {
+            freshReading = monitor.firstUnstartedReading();
+        }
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();
         transactionOpen = false;
@@ -609,6 +616,11 @@ public final class EventTime implements TableGate.Upstream {
     /** Returns whether results are outstanding that need neither input nor a later time. */
     public boolean hasPendingResults() {
         return clocks.isPaused() || isBusy();
+    }
+
+    /** Returns whether time may advance without further input, because the log has been slow to tell how far that is written. */
+    public boolean awaitsReading() {
+        return needsReadings && !clocks.isCut() && progress.reading().number() < freshReading;
     }
 
     private boolean isBusy() {

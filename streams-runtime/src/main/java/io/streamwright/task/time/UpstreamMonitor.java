@@ -175,6 +175,11 @@ public final class UpstreamMonitor {
         return latest;
     }
 
+    /** Returns the number of a reading that has not begun yet. The next one may be in flight. */
+    long firstUnstartedReading() {
+        return latest.reading().number() + 2;
+    }
+
     /** Returns whether all input is committed and silent, so that only a new record can advance time. */
     boolean isIdle() {
         return longestIntervalMs == IDLE_INTERVAL_MS;
