@@ -8,13 +8,13 @@ import java.util.List;
 
 /** Imitates a container's memory limit with options of the JVM. No process is killed, so its peak is compared with the limit. */
 record Pod(int mebibytes) {
-    /** In a smaller container, the JVM chooses the serial collector. */
+    /** In a smaller container, the JVM chooses the serial collector. It keeps C2, which {@code NeverActAsServerClassMachine} would turn off. */
     private static final int SERVER_MEBIBYTES = 1792;
 
     List<String> jvmOptions() {
         List<String> options = new ArrayList<>(List.of("-XX:MaxRAM=" + mebibytes + "m"));
         if (mebibytes < SERVER_MEBIBYTES) {
-            options.add("-XX:+NeverActAsServerClassMachine");
+            options.add("-XX:+UseSerialGC");
         }
         return options;
     }

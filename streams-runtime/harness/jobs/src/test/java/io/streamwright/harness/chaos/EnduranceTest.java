@@ -65,7 +65,7 @@ final class EnduranceTest {
 
     /** The heap and the collector that the JVM chooses in such a container. */
     private static final List<String> POD = List.of(
-            "-XX:MaxRAM=" + POD_MEBIBYTES + "m", "-XX:+NeverActAsServerClassMachine", "-XX:+ExitOnOutOfMemoryError");
+            "-XX:MaxRAM=" + POD_MEBIBYTES + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
     private static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
