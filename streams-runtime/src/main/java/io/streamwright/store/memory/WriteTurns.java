@@ -1,7 +1,7 @@
 package io.streamwright.store.memory;
 
-import com.google.common.util.concurrent.Monitor;
 import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Monitor;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.loop.BlockingCalls;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.streamwright.store.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.loop.ManualClock;
@@ -39,6 +40,17 @@ final class WriteTurnsTest {
         second.join();
 
         assertThat(written).containsExactly("small", "first", "second");
+    }
+
+    @Test
+    void batch_isWrittenOnASharedThreadAndKeepsItsFailure() {
+        WriteTurns.Turn turn = new WriteTurns(10, Duration.ofHours(1)).turnFor(10);
+
+        assertThatThrownBy(() -> turn.run(() -> {
+                    throw new IllegalArgumentException(Thread.currentThread().getName());
+                }))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("streamwright-state-writer-");
     }
 
     @Test

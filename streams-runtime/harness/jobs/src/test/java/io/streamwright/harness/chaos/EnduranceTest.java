@@ -64,8 +64,8 @@ final class EnduranceTest {
     private static final int POD_MEBIBYTES = 512;
 
     /** The heap and the collector that the JVM chooses in such a container. */
-    private static final List<String> POD = List.of(
-            "-XX:MaxRAM=" + POD_MEBIBYTES + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+    private static final List<String> POD =
+            List.of("-XX:MaxRAM=" + POD_MEBIBYTES + "m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
     private static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
