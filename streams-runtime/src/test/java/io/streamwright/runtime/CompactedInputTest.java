@@ -475,6 +475,26 @@ final class CompactedInputTest {
     }
 
     @Test
+    void taskStaysBehindOnAnUncompactedTopic_itIsSearchedOnce() {
+        topology = sumOfStream();
+        harness.log()
+                .topics()
+                .alterConfig("in", Map.of("cleanup.policy", "delete", "delete.retention.ms", "3600000"), Set.of());
+        var searches = new AtomicInteger();
+        LogClient log = Proxies.around(LogClient.class, cleaned(harness.log()), (method, arguments, call) -> {
+            searches.addAndGet(method.equals("findsRemovedOffsets") ? 1 : 0);
+            return call.get();
+        });
+        InputWatch watch = watch(log, Runnable::run);
+
+        watch.found(gap(0, 1, 60_000, true));
+        clock.advanceMs(60_000);
+        watch.found(gap(0, 3, 60_000, true));
+
+        assertThat(searches).hasValue(1);
+    }
+
+    @Test
     void tableHasAnOutput_resetWarnsThatItKeepsDeletedRows() throws InterruptedException {
         topology = sumOfTable("none");
         run();

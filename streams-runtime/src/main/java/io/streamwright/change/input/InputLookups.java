@@ -29,8 +29,15 @@ final class InputLookups {
     private final Supplier<Set<TopicPartition>> inTransaction;
     private final Map<String, Optional<Map<String, String>>> settings = new HashMap<>();
 
-    /** Looks up the bounds at once, and the rest on demand. */
-    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions) {
+    private final Set<String> searchedTopics;
+
+    /**
+     * Looks up the bounds at once, and the rest on demand.
+     *
+     * @param searchedTopics those that {@link #isFirstSearchOf} has had
+     */
+    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Set<String> searchedTopics) {
+        this.searchedTopics = searchedTopics;
         LogTopics topics = log.topics();
         this.log = log;
         this.clock = clock;
@@ -69,6 +76,14 @@ final class InputLookups {
 
     Optional<Long> tombstoneHorizon(TopicPartition partition) {
         return Optional.ofNullable(tombstoneHorizons.get().get(partition));
+    }
+
+    /**
+     * Returns true once for each topic. One that is not compacted loses no further record, and its former policy was that of all its
+     * partitions. A search of each would read much of a healthy backlog twice.
+     */
+    boolean isFirstSearchOf(String topic) {
+        return searchedTopics.add(topic);
     }
 
     boolean hasOpenTransaction(TopicPartition partition) {

@@ -91,7 +91,7 @@ public final class RetainedInput {
         if (offsets.isEmpty()) {
             return List.of();
         }
-        var lookups = new InputLookups(log, Clock.system(), offsets.keySet());
+        var lookups = new InputLookups(log, Clock.system(), offsets.keySet(), new HashSet<>());
         return offsets.keySet().stream()
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
                 .map(each -> new RetainedInput(lookups, each, requireNonNull(offsets.get(each))))
@@ -266,7 +266,7 @@ public final class RetainedInput {
         }
         if (!(mayBeCompacted() || isOverdue(gap))) {
             // Only a task that was behind when the policy changed can have lost a record.
-            return gap.ageMs() >= LIVE_MS && hasRemovedOffsets();
+            return gap.ageMs() >= LIVE_MS && lookups.isFirstSearchOf(partition.topic()) && hasRemovedOffsets();
         }
         long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
         if (gap.hasMarkers() || hasTransactions()) {
