@@ -44,10 +44,11 @@ public final class TopicSamples {
      *
      * @param known the sample that the caller has already
      */
+    @SuppressWarnings("ReferenceEquality") // a future has no other
     public synchronized CompletableFuture<ListMultimap<TopicPartition, LogRecord>> of(
             String topic, @Nullable CompletableFuture<?> known) {
         CompletableFuture<ListMultimap<TopicPartition, LogRecord>> sample = latest.get(topic);
-        if (sample == null || sample.equals(known) || sample.isCompletedExceptionally()) {
+        if (sample == null || sample == known || sample.isCompletedExceptionally()) {
             sample = BoundedLookup.send(log.blockingCalls(), () -> read(topic));
             latest.put(topic, sample);
         }
