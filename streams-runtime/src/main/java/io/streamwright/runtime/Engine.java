@@ -134,12 +134,8 @@ final class Engine {
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
-        this.replays = new ReplayFeed(
-                services.topology(),
-                definitions.fills(),
-                config,
-                log.forBookkeeping(),
-                background == null ? Runnable::run : background);
+        Executor searches = background == null ? Runnable::run : background;
+        this.replays = new ReplayFeed(services.topology(), definitions.fills(), config, log.forBookkeeping(), searches);
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -150,7 +146,7 @@ final class Engine {
                 background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
                 orders,
                 this::connectSources,
-                search -> BoundedLookup.send(background, () -> search.apply(log.forBookkeeping())));
+                search -> BoundedLookup.send(searches, () -> search.apply(log.forBookkeeping())));
         this.purge = new RecordPurge(
                 log.topics(),
                 log.blockingCalls(),
