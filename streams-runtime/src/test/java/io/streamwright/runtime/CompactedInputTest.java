@@ -475,11 +475,12 @@ final class CompactedInputTest {
     }
 
     @Test
-    void taskStaysBehindOnAnUncompactedTopic_itIsSearchedOnce() {
+    void tasksStayBehindOnAnUncompactedTopic_eachPartitionIsSearchedOnce() {
         topology = sumOfStream();
         harness.log()
                 .topics()
                 .alterConfig("in", Map.of("cleanup.policy", "delete", "delete.retention.ms", "3600000"), Set.of());
+        harness.log().topics().growTo("in", 2);
         var searches = new AtomicInteger();
         LogClient log = Proxies.around(LogClient.class, cleaned(harness.log()), (method, arguments, call) -> {
             searches.addAndGet(method.equals("findsRemovedOffsets") ? 1 : 0);
@@ -490,8 +491,9 @@ final class CompactedInputTest {
         watch.found(gap(0, 1, 60_000, true));
         clock.advanceMs(60_000);
         watch.found(gap(0, 3, 60_000, true));
+        watch.found(gap(1, 1, 60_000, true));
 
-        assertThat(searches).hasValue(1);
+        assertThat(searches).hasValue(2);
     }
 
     @Test

@@ -28,16 +28,15 @@ final class InputLookups {
     private final Supplier<Map<TopicPartition, Long>> tombstoneHorizons;
     private final Supplier<Set<TopicPartition>> inTransaction;
     private final Map<String, Optional<Map<String, String>>> settings = new HashMap<>();
-
-    private final Set<String> searchedTopics;
+    private final Set<TopicPartition> searched;
 
     /**
      * Looks up the bounds at once, and the rest on demand.
      *
-     * @param searchedTopics those that {@link #isFirstSearchOf} has had
+     * @param searched the partitions that {@link #isFirstSearchOf} has had
      */
-    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Set<String> searchedTopics) {
-        this.searchedTopics = searchedTopics;
+    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Set<TopicPartition> searched) {
+        this.searched = searched;
         LogTopics topics = log.topics();
         this.log = log;
         this.clock = clock;
@@ -78,12 +77,9 @@ final class InputLookups {
         return Optional.ofNullable(tombstoneHorizons.get().get(partition));
     }
 
-    /**
-     * Returns true once for each topic. One that is not compacted loses no further record, and its former policy was that of all its
-     * partitions. A search of each would read much of a healthy backlog twice.
-     */
-    boolean isFirstSearchOf(String topic) {
-        return searchedTopics.add(topic);
+    /** Returns true once for each partition, since a topic that is not compacted loses no further record. */
+    boolean isFirstSearchOf(TopicPartition partition) {
+        return searched.add(partition);
     }
 
     boolean hasOpenTransaction(TopicPartition partition) {

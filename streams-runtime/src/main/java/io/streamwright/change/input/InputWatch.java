@@ -76,7 +76,7 @@ public final class InputWatch implements GapChecks {
     // Guarded by this.
     private final Set<String> reported = new HashSet<>();
     private final Set<String> unprotectedTopics = new HashSet<>();
-    private final Set<String> searchedTopics = new HashSet<>();
+    private final Set<TopicPartition> searched = new HashSet<>();
 
     /**
      * Takes a supplier of the present readers, since a pattern can match further topics.
@@ -206,10 +206,7 @@ public final class InputWatch implements GapChecks {
         due.forEach(waiting::remove);
         try {
             var lookups = new InputLookups(
-                    log,
-                    clock,
-                    due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()),
-                    searchedTopics);
+                    log, clock, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()), searched);
             liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
             noteIfUnprotected(topic, lookups, present);
             inCheck.forEach((reader, gap) -> {
@@ -223,13 +220,13 @@ public final class InputWatch implements GapChecks {
             });
             if (lookups.mayBeCompacted(topic)) {
                 uncompactedTopics.remove(topic);
-                searchedTopics.remove(topic);
+                searched.removeIf(partition -> partition.topic().equals(topic));
             } else {
                 uncompactedTopics.add(topic);
             }
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.debug("topic {} is checked for lost records later", topic, failure);
-            searchedTopics.remove(topic);
+            searched.removeIf(partition -> partition.topic().equals(topic));
         } finally {
             inCheck.forEach(
                     (reader, gap) -> waiting.merge(reader, gap, (later, failed) -> EARLIER.apply(failed, later)));

@@ -266,7 +266,7 @@ public final class RetainedInput {
         }
         if (!(mayBeCompacted() || isOverdue(gap))) {
             // Only a task that was behind when the policy changed can have lost a record.
-            return gap.ageMs() >= LIVE_MS && lookups.isFirstSearchOf(partition.topic()) && hasRemovedOffsets();
+            return gap.ageMs() >= LIVE_MS && lookups.isFirstSearchOf(partition) && hasRemovedOffsets();
         }
         long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
         if (gap.hasMarkers() || hasTransactions()) {
