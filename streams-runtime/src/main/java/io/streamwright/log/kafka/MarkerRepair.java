@@ -93,12 +93,15 @@ record MarkerRepair(Admin admin, int timeoutMs) {
                 .collect(Collectors.toMap(ProducerState::producerId, producer -> producer));
     }
 
-    private static State stateOf(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
+    static State stateOf(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
         return switch (last.state()) {
             case COMPLETE_COMMIT -> isLast(last, open) ? State.COMMITTED : State.FORGOTTEN;
             case COMPLETE_ABORT -> isLast(last, open) ? State.ABORTED : State.FORGOTTEN;
             // A shared committer's unsettled id is fenced only to abort. Another may have been reopened after a commit.
             case EMPTY -> CommitterIds.isShared(id) ? State.ABORTED : State.FORGOTTEN;
+            // The coordinator no longer lists a partition that it has skipped, while the other markers are pending.
+            case PREPARE_COMMIT, PREPARE_ABORT ->
+                isLast(last, open) || last.topicPartitions().contains(partition) ? State.RUNNING : State.FORGOTTEN;
             default -> last.topicPartitions().contains(partition) ? State.RUNNING : State.FORGOTTEN;
         };
     }
