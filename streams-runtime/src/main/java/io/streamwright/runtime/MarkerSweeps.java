@@ -1,6 +1,8 @@
 package io.streamwright.runtime;
 
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.change.correct.StaleKey;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.client.CommitterIds;
@@ -41,6 +43,8 @@ final class MarkerSweeps {
         Set<String> topics = new HashSet<>(written);
         topics.add(DeploymentTopic.nameFor(applicationId));
         topics.add(LedgerTopic.of(applicationId).topic());
+        topics.add(new ReplayTopic(applicationId).name());
+        topics.add(StaleKey.topicOf(applicationId));
         if (isShadow) {
             topics.add(new ShadowTopics(applicationId).mark());
         }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Suppressed;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -236,6 +238,55 @@ final class PartitionOutageTest {
 
         assertThat(deployment.stableOffset() == deployment.endOffset()).isEqualTo(isWritten);
         commit(command, deployment);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"app-0_0", "app-reset"})
+    void markerIsSkippedInTheReplayTopic_isWrittenForATaskAndForACommand(String id) {
+        settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, "task");
+        start();
+        String topic = new ReplayTopic(app.id()).name();
+        app.createTopic(topic, 1);
+        app.stop(true);
+        Partition replays = partition(topic);
+        Duration timeout = Duration.ofMinutes(1);
+        app.cluster().network().onNext(Request.COMMIT, sent -> {
+            replays.become(Availability.SKIPS_MARKERS);
+            return Fault.NONE;
+        });
+        commit(app.cluster().connect("writer").openWriter(new WriterOptions(id, timeout, timeout)), replays);
+        replays.become(Availability.AVAILABLE);
+        assertThat(replays.stableOffset()).isLessThan(replays.endOffset());
+
+        app.start();
+        app.runFor(SWEEPS_MS);
+
+        assertThat(replays.committed(0, replays.stableOffset())).hasSize(1);
+    }
+
+    @Test
+    void skippedMarkerHidesASuppressedUpdate_versionWithoutTheSuppressionIsRefused() {
+        start();
+        app.stop(false);
+        var builder = new StreamsBuilder();
+        builder.stream("struck")
+                .groupByKey()
+                .count(Materialized.as("struck"))
+                .suppress(Suppressed.untilTimeLimit(Duration.ofHours(1), Suppressed.BufferConfig.unbounded())
+                        .withName("held"))
+                .toStream()
+                .to("struck-out");
+        app.deploy(builder.build());
+        app.runFor(INTERVAL_MS);
+        Partition buffer = partition("app-held-store-changelog");
+        app.cluster().beforeEachCommit(any -> buffer.become(Availability.SKIPS_MARKERS));
+        write("struck", 1);
+        app.runFor(1_000);
+        app.stop(true);
+        buffer.become(Availability.AVAILABLE);
+
+        assertThatThrownBy(() -> app.deploy(counting("struck")))
+                .hasMessageContaining("store held-store: an open transaction in its changelog may hide");
     }
 
     private void commit(TransactionalWriter writer, Partition partition) {

@@ -252,6 +252,7 @@ public final class SimulatedApp implements AutoCloseable {
     private void deploy(SimulatedProgram next) {
         SimulatedProgram former = side.program;
         side.program = next;
+        boolean hadOpenTransactions = cluster.hasOpenTransactions();
         Map<SimulatedInstance, RuntimeException> refusals = new LinkedHashMap<>();
         side.instances.forEach(instance -> instance.start(failure -> refusals.put(instance, failure)));
         long endMs = elapsedMs() + Turns.MAX_WAIT_MS;
@@ -264,7 +265,14 @@ public final class SimulatedApp implements AutoCloseable {
             side.program = former;
             throw Iterables.getLast(refusals.values());
         }
-        refusals.values().forEach(SimulatedInstance::reportStop);
+        refusals.forEach((instance, refusal) -> {
+            // The former version's last transaction can have finished its pending work between two checks.
+            if (hadOpenTransactions && refusal.toString().contains("[pending:")) {
+                instance.start();
+            } else {
+                SimulatedInstance.reportStop(refusal);
+            }
+        });
         side.instances.forEach(SimulatedInstance::requireStart);
         lookUpTasks();
     }

@@ -90,12 +90,12 @@ public final class DeploymentReport {
         isNeverTolerated |= !accepts(Kind.STATE, store);
     }
 
-    void abandoned(String store, RowKind work, String reason) {
+    void abandoned(String store, String finding, RowKind work, String reason) {
         isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
                 Kind.PENDING,
                 store,
-                "it holds " + work.pendingWork().orElse("windows that are emitted only when they close") + ", but "
+                finding + " " + work.pendingWork().orElse("windows that are emitted only when they close") + ", but "
                         + reason
                         + (work == RowKind.CALLS
                                 ? ", or " + DRAIN

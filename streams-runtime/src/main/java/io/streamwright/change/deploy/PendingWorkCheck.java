@@ -38,9 +38,20 @@ record PendingWorkCheck(LogClient log, String applicationId) {
      * @param now those of the topology that is starting
      */
     void verify(String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now, DeploymentReport report) {
-        changeOf(name, before, now)
-                .ifPresent(change -> workIn(name, requireNonNull(before.get(name)))
-                        .ifPresent(work -> report.abandoned(name, work, change)));
+        changeOf(name, before, now).ifPresent(change -> verify(name, requireNonNull(before.get(name)), change, report));
+    }
+
+    private void verify(String name, StoreRecord store, String change, DeploymentReport report) {
+        List<RowKind> kinds = kindsOfWorkIn(name, store);
+        // First, since the transaction may commit during the search.
+        boolean isHidden = !kinds.isEmpty() && hasOpenTransaction(store.topic());
+        Optional<RowKind> found =
+                kinds.stream().filter(kind -> hasLiveRows(store.topic(), kind)).findFirst();
+        if (found.isPresent()) {
+            report.abandoned(name, "it holds", found.get(), change);
+        } else if (isHidden) {
+            report.abandoned(name, "an open transaction in its changelog may hide", kinds.get(0), change);
+        }
     }
 
     private static Optional<String> changeOf(
@@ -85,7 +96,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
         return peers;
     }
 
-    private Optional<RowKind> workIn(String name, StoreRecord store) {
+    private List<RowKind> kindsOfWorkIn(String name, StoreRecord store) {
         // Earlier releases recorded no emit strategy, but committed how far they had closed the windows.
         boolean emitsOnClose = store.emitsOnClose()
                 || log.topics().lastCommittedOffsets(applicationId).values().stream()
@@ -94,14 +105,21 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                                 .containsKey(name));
         return RecordedKinds.candidates(name, store).stream()
                 .filter(kind -> kind.pendingWork().isPresent() || (emitsOnClose && kind.windowBytes() > 0))
-                .filter(kind -> hasLiveRows(store.topic(), kind))
-                .findFirst();
+                .toList();
+    }
+
+    private boolean hasOpenTransaction(String topic) {
+        List<TopicPartition> partitions = RowSample.partitionsOf(log, topic);
+        return !log.topics().stableOffsets(partitions).equals(log.topics().endOffsets(partitions));
     }
 
     /** Returns whether a store only holds pending work, and its changelog shows that there is none. */
     boolean isEmptyHolder(DeclaredStore store) {
         RowKind kind = store.role().kind();
-        return kind.pendingWork().isPresent() && !store.topic().isEmpty() && !hasLiveRows(store.topic(), kind);
+        return kind.pendingWork().isPresent()
+                && !store.topic().isEmpty()
+                && !hasOpenTransaction(store.topic())
+                && !hasLiveRows(store.topic(), kind);
     }
 
     boolean hasLiveRows(String changelog, RowKind kind) {
@@ -121,15 +139,17 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     /** Returns whether a repartition topic has unread records, or an open transaction that may hide some. */
     boolean hasUnreadRecords(String topic) {
         Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets(topic);
-        List<TopicPartition> partitions = RowSample.partitionsOf(log, topic);
-        Map<TopicPartition, Long> stable = log.topics().stableOffsets(partitions);
-        return !stable.equals(log.topics().endOffsets(partitions))
-                || partitions.stream().anyMatch(partition -> {
-                    OffsetAndMetadata read = committed.get(partition);
-                    long endOffset = requireNonNull(stable.get(partition));
-                    return !CommittedScan.scan(
-                            log, partition, read == null ? 0 : read.offset(), endOffset, record -> false);
-                });
+        return hasOpenTransaction(topic)
+                || log.topics().stableOffsets(RowSample.partitionsOf(log, topic)).entrySet().stream()
+                        .anyMatch(end -> {
+                            OffsetAndMetadata read = committed.get(end.getKey());
+                            return !CommittedScan.scan(
+                                    log,
+                                    end.getKey(),
+                                    read == null ? 0 : read.offset(),
+                                    end.getValue(),
+                                    record -> false);
+                        });
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
+import io.streamwright.assign.Subscription;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
@@ -30,7 +32,17 @@ public record CommitterResources(
 
     /** Returns those of the ids whose last transaction cannot be closed yet; see {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like) {
-        return support.settle(transactionalIds, like, membership.groupId());
+        // Any task may have noted a replay. No load has that topic, since it rarely exists.
+        Set<String> replays = Set.of(settings.applicationId() + Subscription.REPLAYS_TOPIC_SUFFIX);
+        WriterLoad load = like.load();
+        var checked = new WriterOptions(
+                like.transactionalId(),
+                like.transactionTimeout(),
+                like.openTimeout(),
+                new WriterLoad(
+                        load.writers(), Sets.union(load.topics(), replays), load.changelogs(), load.hasDynamicTopics()),
+                like.completion());
+        return support.settle(transactionalIds, checked, membership.groupId());
     }
 
     /** Returns those of the partitions that an unsettled id waits for in which no other id could end a transaction either. */
