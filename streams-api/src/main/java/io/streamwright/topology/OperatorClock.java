@@ -66,8 +66,8 @@ public interface OperatorClock {
         return NONE;
     }
 
-    /** Returns whether the wall clock must have no effect, as in a drain, which silences all inputs. */
-    default boolean holdsWallClock() {
+    /** Returns whether the application itself has held records back since the last commit, as in a drain, a pause or a fill. */
+    default boolean hasSilencedInputs() {
         return false;
     }
 

@@ -70,6 +70,10 @@ final class TaskOrders implements OffsetKeeper {
     void turnStarted(long nowMs) {
         Orders latest = source.latest();
         holdsRecords = latest.holds(Hold.RECORDS) || latest.isQuiet(nowMs);
+        // A savepoint's pause is short, and could recur too often for any input to count as idle.
+        if (latest.holds(Hold.RECORDS) || restriction != null) {
+            time.noteHeldRecords();
+        }
     }
 
     boolean holdsRecords() {

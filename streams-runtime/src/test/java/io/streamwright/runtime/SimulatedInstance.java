@@ -323,6 +323,10 @@ public final class SimulatedInstance {
         }
     }
 
+    public void pauseByUser(boolean pauses) {
+        process.services().board().orders().pauseByUser(pauses);
+    }
+
     public boolean isPausedByCommand() {
         return isUp()
                 && process.services()

@@ -2,6 +2,8 @@ package io.streamwright.shadow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.MoreCollectors;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.drain.SimulatedDrain;
@@ -12,12 +14,21 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,16 +58,48 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
     }
 
     @Test
-    void watermarkIsSlowToArrive_drainWaitsForItsResults() {
+    void pauseOutlastsTheWait_slowerSideLosesNoRecord() {
+        startOriginal(finalSums(false), LEFT, RIGHT);
+        writeAt(30, LEFT);
+
+        original.instances().forEach(instance -> instance.pauseByUser(true));
+        original.runFor(70_000);
+        original.instances().forEach(instance -> instance.pauseByUser(false));
+        writeAt(31, LEFT);
+        writeAt(3, RIGHT);
+        writeAt(32, RIGHT);
+
+        assertThat(values("out")).containsExactly(LEFT + 2 * RIGHT);
+    }
+
+    @ParameterizedTest(name = "the last records are of group {0}, and only the end offsets fail: {1}")
+    @CsvSource({"a, false", "d, false", "a, true"})
+    void watermarkIsSlowToArrive_drainWaitsForItsResults(String lastGroup, boolean onlyEndsFail) {
         startOriginal(builder -> builder.<String, Long>stream("in")
-                .groupBy((key, value) -> "all")
+                .groupBy((key, value) -> value == LEFT ? "a" : lastGroup)
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(10)))
                 .reduce(Long::sum)
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
                 .toStream((window, sum) -> window.key())
                 .to("out"));
+        original.stop(false);
+        original.addInstance();
+        var failingUntilMs = new AtomicLong();
+        original.wrapInstances(log -> withFailingEndOffsets(log, failingUntilMs));
+        original.start();
+        original.runFor(10_000);
         writeAt(9, LEFT);
-        original.instances().forEach(instance -> instance.background().fail(30_000));
+        if (onlyEndsFail) {
+            failingUntilMs.set(original.elapsedMs() + 30_000);
+        } else {
+            var holder = new TaskId(1, KeyPartitioner.partition(new byte[] {'a'}, 2));
+            original.instances().stream()
+                    .filter(instance ->
+                            instance.tasks().stream().anyMatch(task -> task.id().equals(holder)))
+                    .collect(MoreCollectors.onlyElement())
+                    .background()
+                    .fail(30_000);
+        }
         // One key for each partition, since none counts as idle in a drain.
         original.write(List.of(
                 new ProducerRecord<>("in", null, 30_000L, "a", RIGHT),
@@ -87,6 +130,22 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
         writeAt(31, RIGHT);
 
         assertThat(values("out")).containsExactly(LEFT + RIGHT);
+    }
+
+    private LogClient withFailingEndOffsets(LogClient log, AtomicLong endMs) {
+        return Proxies.mapping(
+                LogClient.class,
+                log,
+                "topics",
+                (LogTopics topics) -> Proxies.around(
+                        LogTopics.class,
+                        topics,
+                        (method, arguments, call) -> method.equals("requestOffsets")
+                                        && original.elapsedMs() < endMs.get()
+                                ? Maps.transformValues(
+                                        (Map<?, ?>) call.get(),
+                                        any -> CompletableFuture.failedFuture(new TimeoutException("a slow leader")))
+                                : call.get()));
     }
 
     private static Consumer<StreamsBuilder> finalSums(boolean hasSessions) {

@@ -87,7 +87,7 @@ public final class EventTime implements TableGate.Upstream {
     /** How long after the last transaction a pass is due; empty if it would change nothing. */
     private OptionalLong passAfterMs = OptionalLong.empty();
 
-    /** The number of the first reading that has certainly begun after the task's last records. */
+    /** The number of the first reading that has certainly begun after the task's last records, and after the request for its mark. */
     private long freshReading;
 
     private long markId;
@@ -202,7 +202,10 @@ public final class EventTime implements TableGate.Upstream {
     /** Stops the times that the orders hold, and lets the others go on. It takes effect in the next commit. */
     public void obey(Orders orders) {
         clocks.holdWallClock(orders.holds(Hold.WALL_CLOCK));
-        markId = orders.markId().orElse(0);
+        if (markId != orders.markId().orElse(0)) {
+            markId = orders.markId().orElse(0);
+            freshReading = monitor.firstUnstartedReading();
+        }
         int partition = queues.iterator().next().partition().partition();
         Map<String, Long> floors =
                 orders.holds(Hold.EVENT_TIME) ? orders.timeFloors().row(partition) : null;
@@ -210,6 +213,11 @@ public final class EventTime implements TableGate.Upstream {
             progress = Progress.NONE; // so that the next poll finds what has become due
         }
         clocks.cutAt(floors);
+    }
+
+    /** Notes that the task holds records back, so that no input is known to be silent. */
+    public void noteHeldRecords() {
+        clocks.noteHeldRecords(true);
     }
 
     /** Stops time until the next {@link #obey}. */
@@ -247,6 +255,9 @@ public final class EventTime implements TableGate.Upstream {
         }
         if (!needsReadings) {
             return;
+        }
+        if (markId != 0 && awaitsReading()) {
+            monitor.noteActivity(); // an idle application would keep the command waiting
         }
         Progress read = monitor.latest(nowMs, othersWait || isUrgent);
         Progress latest =
@@ -406,6 +417,7 @@ public final class EventTime implements TableGate.Upstream {
         if (hasMovedOffsets()) {
             freshReading = monitor.firstUnstartedReading();
         }
+        clocks.noteHeldRecords(false);
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();
         transactionOpen = false;
@@ -620,7 +632,11 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Returns whether time may advance without further input, because the log has been slow to tell how far that is written. */
     public boolean awaitsReading() {
-        return needsReadings && !clocks.isCut() && progress.reading().number() < freshReading;
+        boolean isWhole =
+                progress.failure().isEmpty() && progress.reading().failures().isEmpty();
+        return needsReadings
+                && !clocks.isCut()
+                && !(isWhole && progress.reading().number() >= freshReading);
     }
 
     private boolean isBusy() {

@@ -50,6 +50,7 @@ public final class OperatorClocks {
     private boolean paused;
     private boolean isHeld;
     private boolean holdsWallClock;
+    private boolean hasHeldRecords;
     private boolean mayBeCut;
     private boolean mayHaveGoneBack;
     private long mark;
@@ -133,6 +134,15 @@ public final class OperatorClocks {
 
     void holdWallClock(boolean holds) {
         holdsWallClock = holds;
+    }
+
+    /** Sets whether the task has held records back since its last commit began. */
+    void noteHeldRecords(boolean hasHeld) {
+        hasHeldRecords = hasHeld;
+    }
+
+    boolean hasSilencedInputs() {
+        return holdsWallClock || hasHeldRecords;
     }
 
     boolean holdsWallClock() {

@@ -239,8 +239,8 @@ final class SharedClock implements OperatorClock {
     }
 
     @Override
-    public boolean holdsWallClock() {
-        return task.holdsWallClock();
+    public boolean hasSilencedInputs() {
+        return task.hasSilencedInputs();
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.Map;
  * aggregation must have closed a window first.
  *
  * <p>An idle aggregation is not waited for, or a low-traffic input would stall all results. Its later updates to
- * emitted windows are dropped as late. None is idle while the wall clock is held, and the wait starts over afterwards.
+ * emitted windows are dropped as late. None is idle while the application holds records back, and the wait starts over afterwards.
  *
  * <p>Confined to the task's thread.
  */
@@ -76,7 +76,7 @@ final class SlowestInput {
      * when upstream operators have forwarded their cached updates.
      */
     long finalEndMs(long maxEndMs) {
-        if (clock.holdsWallClock()) {
+        if (clock.hasSilencedInputs()) {
             progressByStore.clear();
         }
         long endMs = Math.min(maxEndMs, upstream.settledEndMs(context, this::isAwaited));
@@ -96,7 +96,7 @@ final class SlowestInput {
     }
 
     private boolean isAwaited(WindowedTable input) {
-        if (holdsResults(input) || clock.holdsWallClock()) {
+        if (holdsResults(input) || clock.hasSilencedInputs()) {
             return true;
         }
         Progress now = new Progress(input.closedEndMs(context), context.currentSystemTimeMs());
