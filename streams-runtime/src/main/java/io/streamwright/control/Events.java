@@ -145,6 +145,15 @@ public final class Events {
         return eventsOf(GrownInput.class).toList();
     }
 
+    /** Returns the inputs that have grown, and whose older records a later restore or reset may have made the tasks read again. */
+    public Set<String> inputsReadAgainAfterGrowth() {
+        return placed(GrownInput.class)
+                .filter(grown -> rewinds().tailMap(grown.position).values().stream()
+                        .anyMatch(rewind -> rewind.mayRepeat(grown.event.topic(), grown.position)))
+                .map(grown -> grown.event.topic())
+                .collect(Collectors.toSet());
+    }
+
     public Set<String> intermediateTopics() {
         return eventsOf(Event.Intermediate.class).map(Event.Intermediate::topic).collect(Collectors.toSet());
     }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * The part of a {@link StoreRecord} that describes the store's serdes.
  *
  * @param types the names of Kafka's serdes, such as {@code Long}, by {@link #keyField} and {@link #valueField}. Other serdes are left out
+ * @param keySerializer the class of a store's key serializer; empty if unknown
  * @param windowBytes the length of the window that the key serializer appends to a record's key, by its field
  * @param hasHeaders whether it is a store with headers, which its serdes get
  * @param accepted the ids of the serde check's findings with which the application has run; empty if it has never run
@@ -23,10 +24,11 @@ import java.util.stream.Stream;
  */
 public record RecordedSerdes(
         Map<String, String> types,
+        String keySerializer,
         Map<String, Integer> windowBytes,
         boolean hasHeaders,
         Optional<Set<String>> accepted) {
-    public static final RecordedSerdes UNKNOWN = new RecordedSerdes(Map.of(), Map.of(), false, Optional.empty());
+    public static final RecordedSerdes UNKNOWN = new RecordedSerdes(Map.of(), "", Map.of(), false, Optional.empty());
 
     public RecordedSerdes {
         types = ImmutableSortedMap.copyOf(Maps.filterValues(types, type -> !type.isEmpty()));
@@ -49,6 +51,7 @@ public record RecordedSerdes(
     static RecordedSerdes parse(Map<String, String> fields) {
         return new RecordedSerdes(
                 Maps.filterKeys(fields, name -> name.endsWith(".type")),
+                fields.getOrDefault("key.serializer", ""),
                 Maps.transformValues(Maps.filterKeys(fields, name -> name.endsWith(".window.bytes")), Integer::valueOf),
                 Boolean.parseBoolean(fields.get("serdes.headers")),
                 Optional.ofNullable(fields.get("serdes.accepted"))
@@ -74,6 +77,7 @@ public record RecordedSerdes(
         return Stream.concat(types.entrySet().stream(), windowBytes.entrySet().stream())
                         .map(type -> type.getKey() + "=" + type.getValue() + "\n")
                         .collect(Collectors.joining())
+                + (keySerializer.isEmpty() ? "" : "key.serializer=" + keySerializer + "\n")
                 + "serdes.headers=" + hasHeaders
                 + accepted.map(ids -> "\nserdes.accepted=" + String.join(",", new TreeSet<>(ids)))
                         .orElse("");
@@ -81,6 +85,10 @@ public record RecordedSerdes(
 
     RecordedSerdes withoutTypes(Predicate<String> fields) {
         return new RecordedSerdes(
-                Maps.filterKeys(types, field -> !fields.test(field)), windowBytes, hasHeaders, accepted);
+                Maps.filterKeys(types, field -> !fields.test(field)),
+                fields.test(keyField(RowKind.TABLE, "")) ? "" : keySerializer,
+                windowBytes,
+                hasHeaders,
+                accepted);
     }
 }

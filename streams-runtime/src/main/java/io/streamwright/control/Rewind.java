@@ -39,6 +39,13 @@ public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean rep
                         && origin.offset() < range.endOffset;
     }
 
+    /** Returns whether records of a topic can be read again that were there before a position. */
+    boolean mayRepeat(String topic, long position) {
+        return backTo < position
+                || ranges.keySet().stream()
+                        .anyMatch(partition -> partition.topic().equals(topic));
+    }
+
     @Override
     public String value() {
         return Fields.join(KIND, backTo, repeatsInternal)

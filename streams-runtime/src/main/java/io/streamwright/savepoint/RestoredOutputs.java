@@ -166,6 +166,10 @@ final class RestoredOutputs implements AutoCloseable {
         if (files.values().stream().allMatch(file -> file.records() == 0)) {
             return;
         }
+        if (former != null && comparison().hasMisplacedKeys(former, files)) {
+            warn(outputsOf(name), "store " + name + " may have rows of one key in several partitions");
+            return;
+        }
         Map<String, TableOutput> own = describedOf(name);
         own.forEach((output, its) -> its.obstacle()
                 .ifPresent(obstacle ->

@@ -2,15 +2,19 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.KeyDifference.Side;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -64,6 +68,29 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
                 }
             });
         }
+    }
+
+    /**
+     * Returns whether records from before an input grew may have left some noted keys in other partitions than their later records. The task
+     * that has lost such a row would delete the valid one from the outputs. Keys of another partitioner count as misplaced.
+     */
+    boolean hasMisplacedKeys(StoreRecord store, Map<Integer, RecordFile> notes) {
+        Optional<Partitioning> rows = store.partitioning();
+        if (Collections.disjoint(
+                rows.map(Partitioning::keyedBy).orElse(store.inputs().keySet()),
+                plan.inputs.history().inputsReadAgainAfterGrowth())) {
+            return false;
+        }
+        int windowBytes = rows.map(known -> known.kind().windowBytes() + known.windowBytes())
+                .orElse(0);
+        var isFound = new AtomicBoolean();
+        notes.forEach((number, file) -> file.forEach(scratch.path(), note -> {
+            byte[] key = Partitioning.withoutWindow(Objects.requireNonNull(note.key()), windowBytes);
+            if (KeyPartitioner.partition(key, notes.size()) != number) {
+                isFound.set(true);
+            }
+        }));
+        return isFound.get();
     }
 
     /** Returns the notes of all keys in a partition. */

@@ -18,6 +18,7 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StoreRecord;
+import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -32,6 +33,10 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
@@ -312,6 +317,54 @@ final class CorrectedOutputsTest {
 
         assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
         assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
+    }
+
+    @Test
+    void rebuiltStoreHasASerdeOfAnotherClassThatReadsAnyText_warns() {
+        BiFunction<String, Serde<String>, Topology> version = (group, serde) -> {
+            var builder = new StreamsBuilder();
+            builder.<String, Long>table("orders", Materialized.as("orders"))
+                    .groupBy((order, product) -> KeyValue.pair(group + product, product), Grouped.as("groups"))
+                    .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + group)
+                            .withKeySerde(serde))
+                    .toStream()
+                    .to("out", Produced.keySerde(Serdes.String()));
+            return builder.build(settings);
+        };
+        write("orders", "o1=1");
+        run(version.apply("p", new JsonSerde<>(String.class)));
+
+        run(version.apply(
+                "q",
+                Serdes.serdeFrom(
+                        (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
+                        Serdes.String().deserializer())));
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "another key serde");
+        assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoreFollowsAResetToBeforeARescale_warnsAndKeepsTheValidRows(boolean isReset) {
+        run(ORDERS, "a=1", "b=1", "c=1", "d=1");
+        app.savepoints().rescale(Rescaling.to(3), directory.resolve("rescale"));
+        run(ORDERS, "a=2", "b=2", "c=2", "d=2");
+        Savepoint backup = save();
+        if (isReset) {
+            ApplicationReset reset = ApplicationReset.of(app.settingsOfTools())
+                    .readingAllInputs(StartingPoint.earliest())
+                    .accepting("misplaced:orders");
+            DisturbedReset.run(reset, app.settingsOfTools(), app.logOfTools(), false);
+        }
+        run(ORDERS, "a=3", "b=3", "c=3", "d=3");
+        warnings.clear();
+
+        restore(backup);
+        run(ORDERS);
+
+        assertThat(table()).hasToString("{a=3, b=3, c=3, d=3}");
+        assertThat(warnings).hasSize(isReset ? 1 : 0).allMatch(line -> line.contains("one key in several partitions"));
     }
 
     /** The mark ends each key, as a schema id begins it. "" stands for Kafka's serde, and "?" for another one without a mark. */

@@ -231,6 +231,11 @@ public final class History {
         return events.grownInputs();
     }
 
+    /** Returns the grown inputs whose older records may have reached tasks that do not have their keys. */
+    public Set<String> inputsReadAgainAfterGrowth() {
+        return events.inputsReadAgainAfterGrowth();
+    }
+
     /** Returns whether a rewind has skipped records of an input, which were then written again. */
     public boolean isIntermediate(String topic) {
         return intermediate.contains(topic);

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -344,6 +345,12 @@ final class OutputCheck {
                         .allMatch(present ->
                                 present != null && KeyLayout.of(present).takesKeysOf(layout))) {
             obstacle = "its table now has other keys or partitions";
+        } else if (!isOwn
+                && path.stores().stream()
+                        .map(present -> KeyLayout.of(
+                                Objects.requireNonNull(next.stores().get(present))))
+                        .noneMatch(layout::mayHaveSerdeOf)) {
+            obstacle = "its table now has another key serde";
         } else if (!isKept && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
             obstacle = "a store before it starts empty or drops old windows";
         } else {

@@ -230,6 +230,8 @@ final class SerdeCheck {
         /** Set for a table with windowed keys, which may come from another application. */
         private @Nullable StoredSerde<?> windowedKeys;
 
+        private String keySerializer = "";
+
         /** Tasks number their rows alike, so only the one that is furthest causes trials. */
         private long nextRow;
 
@@ -255,6 +257,9 @@ final class SerdeCheck {
                 windowBytes.put(RecordedSerdes.windowField(kind == RowKind.SINKS ? part : HeldData.WHOLE), window);
                 if (keys != null && window > 0 && kind.pendingWork().isEmpty()) {
                     windowedKeys = new StoredSerde<>(keys, topic, hasHeaders);
+                }
+                if (keys != null && part.equals(HeldData.WHOLE) && !kind.isTopic()) {
+                    keySerializer = StoredSerde.nameOf(keys.serializer());
                 }
                 // A windowed key is read in the store of its aggregation.
                 add(window == 0 ? keys : null, true, part, format.keyTopic(applicationId, topic, part));
@@ -409,7 +414,7 @@ final class SerdeCheck {
                     rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
                 }
             }
-            return new RecordedSerdes(types, windowBytes, hasHeaders, Optional.of(accepted));
+            return new RecordedSerdes(types, keySerializer, windowBytes, hasHeaders, Optional.of(accepted));
         }
 
         /** Changes come first, since only the first finding about a field is reported. */
