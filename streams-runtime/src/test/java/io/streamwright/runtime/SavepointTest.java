@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,9 @@ import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import io.streamwright.task.sink.SinkDelivery;
 import io.streamwright.testing.InMemorySink;
+import io.streamwright.testing.Warnings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +68,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications continue from savepoints. The simulation of the engine does that with generated topologies. */
 final class SavepointTest {
@@ -344,6 +349,27 @@ final class SavepointTest {
                 .extracting(Record::value)
                 .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f", "g", "h");
         assertThat(database.records()).allMatch(record -> record.headers().toArray().length == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void databaseIsEmptyAfterARestore_warnsOfTheEarlierResults(boolean isEmptied) throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        harness.runToEnd(writingTo(database));
+        Savepoint savepoint = save("saved");
+        write(harness, 2_000, "ann=d");
+        harness.runToEnd(writingTo(database));
+        tool().restore(savepoint, OVERWRITING);
+        database.loseCommits(isEmptied ? 0 : 3);
+
+        List<String> warnings = Warnings.of(
+                SinkDelivery.class,
+                () -> assertThatCode(() -> harness.runToEnd(writingTo(database)))
+                        .doesNotThrowAnyException());
+
+        assertThat(database.records()).hasSize(isEmptied ? 1 : 4);
+        assertThat(warnings.stream().anyMatch(line -> line.contains("only the results after the restored savepoint")))
+                .isEqualTo(isEmptied);
     }
 
     @Test

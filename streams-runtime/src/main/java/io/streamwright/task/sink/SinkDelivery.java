@@ -147,6 +147,9 @@ public final class SinkDelivery implements OperatorWork {
         for (SinkSession.Opened sink : sinks) {
             SinkPosition start = requireNonNull(positions.get(sink.sink()));
             sinkStarts.put(sink.sink(), start.offset());
+            if (sinks.stream().allMatch(any -> any.position().isEmpty())) {
+                warnOfFormerRecords(sink.sink());
+            }
             if (sink.position().isEmpty() && !formerStarts.isEmpty()) {
                 formerStarts.put(sink.sink(), 0L); // it has written nothing
             }
@@ -163,6 +166,18 @@ public final class SinkDelivery implements OperatorWork {
         task.commitBeforeWriting();
         state = State.WAITING;
         checkEarlierTopics();
+    }
+
+    /** It is no refusal, since a savepoint may be restored beside a new database, or under another id. */
+    private void warnOfFormerRecords(String sink) {
+        if (task.former().filter(former -> former.startOffset() > 0).isPresent()
+                && !topic.refilled().contains(sink)) {
+            LOG.warn(
+                    "sink {} has no position for {}, and gets only the results after the restored savepoint. If its database lacks"
+                            + " the earlier ones, restore that to the time of the savepoint, or empty it and reset the application",
+                    sink,
+                    partition);
+        }
     }
 
     /** Puts a sink whose position is in the former topic behind the copied records. Rereading those moves it back. */
