@@ -34,8 +34,6 @@ final class Database {
 
     private final List<Table> tables = new ArrayList<>();
 
-    private boolean mayForget = true;
-
     /** The writes whose offsets are those of a topic from before the last restore, each with whether its task had committed it. */
     private Map<Written, Boolean> restored = Map.of();
 
@@ -85,7 +83,7 @@ final class Database {
             case HANGS -> dice.pick(app.instances()).stallBlockingCalls(dice.pick(List.of(700, 8_000)));
             case FORGETS ->
                 table.rows.loseCommits(
-                        mayForget ? dice.between(0, table.rows.records().size()) : 0);
+                        dice.between(table.restoredRows, table.rows.records().size()));
         }
     }
 
@@ -108,16 +106,10 @@ final class Database {
         Predicate<Written> isKept = written ->
                 app.id().equals(id) || !written.partition.topic().startsWith(id + "-") || isCommitted.get(written);
         return () -> {
-            stopForgetting();
             restored = isCommitted;
             backups.forEach((table, history) ->
                     table.goBack(history.stream().filter(isKept).toList()));
         };
-    }
-
-    /** A savepoint lacks the records that a sink has written, so no later loss of those could be repaired. */
-    void stopForgetting() {
-        mayForget = false;
     }
 
     /** Returns whether no table has too few rows. An idle sink takes a while to notice a loss. */
@@ -148,6 +140,9 @@ final class Database {
         private int refusals;
         private int lostResponses;
 
+        /** A savepoint lacks the records that a sink has written, so no later loss of those could be repaired. */
+        private int restoredRows;
+
         Table(String name, List<Event> expected) {
             this.name = name;
             this.expected = expected;
@@ -163,11 +158,13 @@ final class Database {
                         Comparator.comparingInt(written -> written.rows.size()));
                 rows.open(last.partition).write(last.rows, last.position);
             }
+            restoredRows = rows.records().size();
         }
 
         void clear() {
             history.clear();
             rows = new InMemorySink<>();
+            restoredRows = 0;
             refusals = 0;
             lostResponses = 0;
         }

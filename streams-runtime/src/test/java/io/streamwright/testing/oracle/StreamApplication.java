@@ -295,7 +295,6 @@ final class StreamApplication implements Application {
 
     @Override
     public boolean rescale(Step step, Predicate<Rescaling> command) {
-        generated.database().stopForgetting();
         pauseProducers();
         boolean isDone = rescales.grow(code, step.dice(), command);
         run.startProducers(rescales.partitions());
