@@ -79,11 +79,23 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                                 && (input.operator().readsTopic() || followsSourceWithoutStore(input)));
     }
 
+    /** A new unnamed aggregation of a stream can get the generated name of one that an earlier deployment has removed. */
+    private boolean mayInheritOrphan(View view, Version running) {
+        return view.operator().readsStream()
+                && view.hasGeneratedStore()
+                && deployed.stream()
+                        .flatMap(version -> version.views().stream())
+                        .anyMatch(former -> former.operator() == view.operator()
+                                && former.hasGeneratedStore()
+                                && running.find(former.name()).isEmpty());
+    }
+
     private boolean wouldLackRows(View view, Version running) {
         if (view.isStored() && !running.views().contains(view) && followsSourceWithoutStore(view)) {
             return true;
         }
-        if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())) {
+        if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())
+                && !mayInheritOrphan(view, running)) {
             return false;
         }
         Predicate<View> getsAnotherStore = table -> !running.views().contains(table) || table.hasGeneratedStore();
