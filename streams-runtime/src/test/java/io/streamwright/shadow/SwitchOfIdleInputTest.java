@@ -20,6 +20,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,39 +76,29 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
     @ParameterizedTest(name = "the last records are of group {0}, and only the end offsets fail: {1}")
     @CsvSource({"a, false", "d, false", "a, true"})
     void watermarkIsSlowToArrive_drainWaitsForItsResults(String lastGroup, boolean onlyEndsFail) {
-        startOriginal(builder -> builder.<String, Long>stream("in")
-                .groupBy((key, value) -> value == LEFT ? "a" : lastGroup)
-                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(10)))
-                .reduce(Long::sum)
-                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
-                .toStream((window, sum) -> window.key())
-                .to("out"));
-        original.stop(false);
-        original.addInstance();
         var failingUntilMs = new AtomicLong();
-        original.wrapInstances(log -> withFailingEndOffsets(log, failingUntilMs));
-        original.start();
-        original.runFor(10_000);
-        writeAt(9, LEFT);
+        holdAResult(lastGroup, failingUntilMs);
         if (onlyEndsFail) {
             failingUntilMs.set(original.elapsedMs() + 30_000);
         } else {
-            var holder = new TaskId(1, KeyPartitioner.partition(new byte[] {'a'}, 2));
-            original.instances().stream()
-                    .filter(instance ->
-                            instance.tasks().stream().anyMatch(task -> task.id().equals(holder)))
-                    .collect(MoreCollectors.onlyElement())
-                    .background()
-                    .fail(30_000);
+            ownerOfGroup('a').background().fail(30_000);
         }
-        // One key for each partition, since none counts as idle in a drain.
-        original.write(List.of(
-                new ProducerRecord<>("in", null, 30_000L, "a", RIGHT),
-                new ProducerRecord<>("in", null, 30_000L, "d", RIGHT)));
-        original.runFor(1_000);
+        closeTheWindow();
 
-        SimulatedDrain.run(
-                ApplicationDrain.of(original.settingsOfTools(), logOfRunning()), Duration.ofMinutes(5), time());
+        drain();
+
+        assertThat(values("out")).containsExactly(LEFT);
+    }
+
+    @Test
+    void lastRecordsCommitDuringTheDrain_itWaitsForTheSlowReadingOfAnotherTask() {
+        holdAResult("d", new AtomicLong());
+        SimulatedInstance holder = ownerOfGroup('a');
+        ownerOfGroup('d').stallCommitters(6_000);
+        original.at(original.elapsedMs() + 5_000, () -> holder.background().delayNext(30_000, 0));
+        closeTheWindow();
+
+        drain();
 
         assertThat(values("out")).containsExactly(LEFT);
     }
@@ -130,6 +121,44 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
         writeAt(31, RIGHT);
 
         assertThat(values("out")).containsExactly(LEFT + RIGHT);
+    }
+
+    /** Runs two instances, of which one holds the result of group a. Later records are of another group, or of the same. */
+    private void holdAResult(String laterGroup, AtomicLong endOffsetsFailUntilMs) {
+        startOriginal(builder -> builder.<String, Long>stream("in")
+                .groupBy((key, value) -> value == LEFT ? "a" : laterGroup)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(10)))
+                .reduce(Long::sum)
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, sum) -> window.key())
+                .to("out"));
+        original.stop(false);
+        original.addInstance();
+        original.wrapInstances(log -> withFailingEndOffsets(log, endOffsetsFailUntilMs));
+        original.start();
+        original.runFor(10_000);
+        writeAt(9, LEFT);
+    }
+
+    private SimulatedInstance ownerOfGroup(char group) {
+        var id = new TaskId(1, KeyPartitioner.partition(new byte[] {(byte) group}, 2));
+        return original.instances().stream()
+                .filter(instance ->
+                        instance.tasks().stream().anyMatch(task -> task.id().equals(id)))
+                .collect(MoreCollectors.onlyElement());
+    }
+
+    /** Writes one key for each partition, since none counts as idle in a drain. */
+    private void closeTheWindow() {
+        original.write(List.of(
+                new ProducerRecord<>("in", null, 30_000L, "a", RIGHT),
+                new ProducerRecord<>("in", null, 30_000L, "d", RIGHT)));
+        original.runFor(1_000);
+    }
+
+    private void drain() {
+        SimulatedDrain.run(
+                ApplicationDrain.of(original.settingsOfTools(), logOfRunning()), Duration.ofMinutes(5), time());
     }
 
     private LogClient withFailingEndOffsets(LogClient log, AtomicLong endMs) {

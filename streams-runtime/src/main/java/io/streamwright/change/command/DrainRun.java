@@ -64,6 +64,7 @@ public final class DrainRun {
     private long id = Long.rotateLeft(Nonces.next(), Short.SIZE);
 
     private Optional<Cut> cut = Optional.empty();
+    private Map<TopicPartition, Long> askedAt = Map.of();
     private int rounds;
     private @Nullable GroupReading last;
     private long changedAtMs;
@@ -111,7 +112,7 @@ public final class DrainRun {
             GroupReading reading = read();
             boolean isQuiet = hasLasted(reading);
             Optional<String> obstacle = missingAnswer(reading).or(() -> advance(reading, isQuiet));
-            if (obstacle.isEmpty() && isQuiet) {
+            if (obstacle.isEmpty() && hasAnsweredSinceLastRecords(reading) && isQuiet) {
                 warnOfChosenTopics();
                 return Optional.empty();
             }
@@ -131,6 +132,22 @@ public final class DrainRun {
         return Optional.of(
                 "it both reads and writes " + intermediateTopics()
                         + ", where new records keep arriving. Either they go round in a cycle, or other producers write there too and must be stopped");
+    }
+
+    /**
+     * Asks again if there were records since the last request. A task answers only after a new reading of its watermarks, which the
+     * records of other tasks can have moved. A cut holds event time.
+     */
+    private boolean hasAnsweredSinceLastRecords(GroupReading reading) {
+        Map<TopicPartition, Long> offsets =
+                Map.copyOf(Maps.transformValues(reading.offsets(), OffsetAndMetadata::offset));
+        if (cut.isPresent() || offsets.equals(askedAt)) {
+            return true;
+        }
+        askedAt = offsets;
+        id++;
+        ask();
+        return false;
     }
 
     private boolean hasLasted(GroupReading reading) {

@@ -87,7 +87,7 @@ public final class EventTime implements TableGate.Upstream {
     /** How long after the last transaction a pass is due; empty if it would change nothing. */
     private OptionalLong passAfterMs = OptionalLong.empty();
 
-    /** The number of the first reading that has certainly begun after the task's last records, and after the request for its mark. */
+    /** The number of the first reading that has certainly begun after the request for the task's mark. */
     private long freshReading;
 
     private long markId;
@@ -413,9 +413,6 @@ public final class EventTime implements TableGate.Upstream {
         }
         if (needsReadings) {
             decideUrgency();
-        }
-        if (hasMovedOffsets()) {
-            freshReading = monitor.firstUnstartedReading();
         }
         clocks.noteHeldRecords(false);
         passAfterMs = OptionalLong.empty();
