@@ -142,7 +142,7 @@ public final class OperatorClocks {
     }
 
     boolean hasSilencedInputs() {
-        return holdsWallClock || hasHeldRecords;
+        return holdsWallClock || hasHeldRecords || isHeld;
     }
 
     boolean holdsWallClock() {

@@ -51,6 +51,15 @@ class SharedClockTest {
     }
 
     @Test
+    void fillHoldsTheInput_noInputCountsAsSilent() {
+        assertThat(holder.hasSilencedInputs()).isFalse();
+
+        clocks.hold(true);
+
+        assertThat(holder.hasSilencedInputs()).isTrue();
+    }
+
+    @Test
     void overdueResultLowersTheWatermark_clockKeepsItsTime() {
         assertThat(clock.timeMs()).isEqualTo(90);
         holder.mayHoldDueResults(() -> OperatorClock.NONE);
