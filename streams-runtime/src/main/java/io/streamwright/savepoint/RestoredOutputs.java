@@ -155,7 +155,7 @@ final class RestoredOutputs implements AutoCloseable {
             warn(outputsOf(name), "store " + name + " starts empty");
             return;
         }
-        if (former != null && !layout.takesKeysOf(formerLayout)) {
+        if (former != null && !(layout.takesKeysOf(formerLayout) && layout.mayHaveSerdeOf(formerLayout))) {
             if (comparison().differences(name, partitions).records() > 0) {
                 warn(outputsOf(name), "store " + name + " gets other rows, and also other keys or partitions");
             }

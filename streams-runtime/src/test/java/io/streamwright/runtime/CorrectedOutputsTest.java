@@ -319,14 +319,19 @@ final class CorrectedOutputsTest {
         assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
     }
 
-    @Test
-    void rebuiltStoreHasASerdeOfAnotherClassThatReadsAnyText_warns() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebuiltStoreHasASerdeOfAnotherClassThatReadsAnyText_warns(boolean keepsName) {
         BiFunction<String, Serde<String>, Topology> version = (group, serde) -> {
             var builder = new StreamsBuilder();
             builder.<String, Long>table("orders", Materialized.as("orders"))
                     .groupBy((order, product) -> KeyValue.pair(group + product, product), Grouped.as("groups"))
-                    .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + group)
-                            .withKeySerde(serde))
+                    .count(Materialized.as("counts-" + group))
+                    .mapValues(
+                            count -> count,
+                            Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as(
+                                            keepsName ? "mapped" : "mapped-" + group)
+                                    .withKeySerde(serde))
                     .toStream()
                     .to("out", Produced.keySerde(Serdes.String()));
             return builder.build(settings);
@@ -340,8 +345,33 @@ final class CorrectedOutputsTest {
                         (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
                         Serdes.String().deserializer())));
 
-        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "another key serde");
-        assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
+        assertThat(warnings)
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".*output out is not corrected.*another key serde.*"));
+    }
+
+    @Test
+    void restoredStoreHasAKeySerdeOfAnotherClass_warns() {
+        Function<Serde<String>, Topology> version = serde -> {
+            var builder = new StreamsBuilder();
+            to(builder.<String, Long>table("orders")
+                    .mapValues(
+                            product -> product,
+                            Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("mapped")
+                                    .withKeySerde(serde)));
+            return builder.build(settings);
+        };
+        run(version.apply(Serdes.serdeFrom(
+                (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
+                Serdes.String().deserializer())));
+        Savepoint backup = save();
+        write("orders", "o1=1");
+        run(version.apply(new JsonSerde<>(String.class)));
+        warnings.clear();
+
+        restore(backup);
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "other keys");
     }
 
     @ParameterizedTest

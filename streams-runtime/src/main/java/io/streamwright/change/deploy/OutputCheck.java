@@ -203,6 +203,10 @@ final class OutputCheck {
         if (!former.keyFormat().equals(now.keyFormat())) {
             warn(name, "its key serializer has changed, and no update replaces a row whose key had other bytes");
         }
+        Sets.intersection(path.stores(), fill.cleared()).stream()
+                .filter(this::hasAnotherKeySerde)
+                .findFirst()
+                .ifPresent(store -> warn(name, "store " + store + " is rebuilt with another key serde"));
         Set<String> streamed = replacedBeforeStreams(path);
         if (!streamed.isEmpty()) {
             warn(name, "the new rows of " + streamed + " reach it through toTable, which retracts no former ones");
@@ -240,6 +244,12 @@ final class OutputCheck {
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
         }
+    }
+
+    private boolean hasAnotherKeySerde(String store) {
+        StoreRecord old = before.stores().get(store);
+        StoreRecord present = next.stores().get(store);
+        return old != null && present != null && !KeyLayout.of(present).mayHaveSerdeOf(KeyLayout.of(old));
     }
 
     /** Returns the stores that are filled without retracting anything, and whose rows reach an output through a stream and no other store. */
