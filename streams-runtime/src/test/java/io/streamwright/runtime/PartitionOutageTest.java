@@ -286,7 +286,7 @@ final class PartitionOutageTest {
         buffer.become(Availability.AVAILABLE);
 
         assertThatThrownBy(() -> app.deploy(counting("struck")))
-                .hasMessageContaining("store held-store: an open transaction in its changelog may hide");
+                .hasMessageContaining("store held-store: its changelog has an open transaction");
     }
 
     private void commit(TransactionalWriter writer, Partition partition) {

@@ -14,8 +14,12 @@ import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -30,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +199,32 @@ final class PendingWorkDeploymentTest {
                         store -> harness.write(topic, store.key(), store.value().replace("emits.on.close=true\n", "")));
 
         assertRefused(topology(FILTER, finals), "it holds windows");
+    }
+
+    @Test
+    void plainStoreOfAnEarlierReleaseHasAnOpenTransaction_mayBeRemoved() throws InterruptedException {
+        run(topology(stream -> stream.groupByKey()
+                .reduce(String::concat, Materialized.as("texts"))
+                .toStream()));
+        String topic = topicEndingIn("-deployment-changelog");
+        harness.read(topic, new StringDeserializer())
+                .forEach(store ->
+                        harness.write(topic, store.key(), store.value().replaceAll("(?m)^(role|rows)=.*\\n", "")));
+        harness.write("in", "bob", "jam");
+
+        try (TransactionalWriter crashed = harness.log().openWriter(new WriterOptions("crashed", MINUTE, MINUTE))) {
+            crashed.begin();
+            crashed.append(
+                    new TopicPartition(topicEndingIn("-texts-changelog"), 0),
+                    1,
+                    new byte[] {'k'},
+                    null,
+                    LogRecord.NO_HEADERS);
+            crashed.flush().join();
+            harness.runToEnd(topology());
+        }
+
+        assertThat(harness.read("out")).hasSize(2);
     }
 
     @ParameterizedTest

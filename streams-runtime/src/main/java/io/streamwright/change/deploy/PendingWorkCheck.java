@@ -43,14 +43,20 @@ record PendingWorkCheck(LogClient log, String applicationId) {
 
     private void verify(String name, StoreRecord store, String change, DeploymentReport report) {
         List<RowKind> kinds = kindsOfWorkIn(name, store);
-        // First, since the transaction may commit during the search.
-        boolean isHidden = !kinds.isEmpty() && hasOpenTransaction(store.topic());
+        // First, since the transaction may commit during the search. A guessed kind needs rows that confirm it.
+        boolean isHidden = !kinds.isEmpty()
+                && RecordedKinds.candidates(name, store).size() == 1
+                && hasOpenTransaction(store.topic());
         Optional<RowKind> found =
                 kinds.stream().filter(kind -> hasLiveRows(store.topic(), kind)).findFirst();
         if (found.isPresent()) {
             report.abandoned(name, "it holds", found.get(), change);
         } else if (isHidden) {
-            report.abandoned(name, "an open transaction in its changelog may hide", kinds.get(0), change);
+            report.abandoned(
+                    name,
+                    "its changelog has an open transaction, which a crash can leave until transaction.timeout.ms has passed. That may hide",
+                    kinds.get(0),
+                    change);
         }
     }
 
