@@ -155,7 +155,8 @@ record Restore(
                                 FormerTopic.idOf(topic.id(), saved.committed()),
                                 saved.committed().offset(),
                                 saved.endOffset(),
-                                copiedBelow))
+                                copiedBelow,
+                                FormerTopic.lacksWrittenRecords(saved.committed())))
                         : adapted(saved.committed().metadata(), topic.name());
                 offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
             }

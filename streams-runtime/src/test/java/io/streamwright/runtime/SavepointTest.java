@@ -373,6 +373,24 @@ final class SavepointTest {
     }
 
     @Test
+    void databaseIsEmptyAfterTwoRestoresWithoutAWrite_warnsOfTheEarlierResults() throws InterruptedException {
+        harness.runToEnd(writingTo(new InMemorySink<>()));
+        Savepoint first = save("first");
+        harness.log().topics().delete("app-db-to-sink-repartition");
+        tool().restore(first, OVERWRITING);
+        Savepoint second = save("second");
+        harness.log().topics().delete("app-db-to-sink-repartition");
+        tool().restore(second, OVERWRITING);
+
+        List<String> warnings = Warnings.of(
+                SinkDelivery.class,
+                () -> assertThatCode(() -> harness.runToEnd(writingTo(new InMemorySink<>())))
+                        .doesNotThrowAnyException());
+
+        assertThat(warnings).anyMatch(line -> line.contains("only the results after the restored savepoint"));
+    }
+
+    @Test
     void sinkHasResultsFromAfterTheSavepoint_isRefused() throws InterruptedException {
         var database = new InMemorySink<String, String>();
         harness.runToEnd(writingTo(database));

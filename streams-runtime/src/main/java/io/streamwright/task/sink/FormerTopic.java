@@ -23,8 +23,9 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
  *
  * @param startOffset the former offset that the task had committed
  * @param copiedBelow the present offset behind the last copied record
+ * @param continuesAnother whether an earlier restore has left out written records too
  */
-public record FormerTopic(Uuid id, long startOffset, long endOffset, long copiedBelow) {
+public record FormerTopic(Uuid id, long startOffset, long endOffset, long copiedBelow, boolean continuesAnother) {
     static final String HEADER = "streamwright.formerOffset";
     private static final String PREFIX = "sink-former-";
 
@@ -33,7 +34,8 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
                         new Uuid(saved.get(PREFIX + "id-high"), saved.get(PREFIX + "id-low")),
                         saved.get(PREFIX + "start"),
                         saved.get(PREFIX + "end"),
-                        saved.get(PREFIX + "copied")))
+                        saved.get(PREFIX + "copied"),
+                        saved.get(PREFIX + "continues", 0) == 1))
                 .filter(former -> former.endOffset != SavedTimes.NONE);
     }
 
@@ -51,6 +53,20 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
         saved.put(PREFIX + "start", startOffset);
         saved.put(PREFIX + "end", endOffset);
         saved.put(PREFIX + "copied", copiedBelow);
+        if (continuesAnother) {
+            saved.put(PREFIX + "continues", 1);
+        }
+    }
+
+    /** Returns whether a restore has left out written records, by a task's committed offset. */
+    public static boolean lacksWrittenRecords(OffsetAndMetadata committed) {
+        return in(CommittedTime.decode(committed.metadata()).saved())
+                .filter(FormerTopic::hasLeftOutRecords)
+                .isPresent();
+    }
+
+    boolean hasLeftOutRecords() {
+        return startOffset > 0 || continuesAnother;
     }
 
     /** Returns which offsets an exception handler has skipped, by the former offset metadata. They are not copied. */

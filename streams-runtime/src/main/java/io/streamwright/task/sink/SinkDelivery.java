@@ -170,7 +170,7 @@ public final class SinkDelivery implements OperatorWork {
 
     /** It is no refusal, since a savepoint may be restored beside a new database, or under another id. */
     private void warnOfFormerRecords(String sink) {
-        if (task.former().filter(former -> former.startOffset() > 0).isPresent()
+        if (task.former().filter(FormerTopic::hasLeftOutRecords).isPresent()
                 && !topic.refilled().contains(sink)) {
             LOG.warn(
                     "sink {} has no position for {}, and gets only the results after the restored savepoint. If its database lacks"
