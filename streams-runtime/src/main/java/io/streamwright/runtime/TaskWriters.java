@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.bytes.HeapShare;
+import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -81,7 +82,13 @@ final class TaskWriters {
                 HeapShare.UNCOMMITTED_OUTPUT.bytes(),
                 settings.stateDirectory(),
                 settings.workers().errors());
-        var resources = new CommitterResources(support, log.topics(), membership, committerSettings, services.clock());
+        var resources = new CommitterResources(
+                support,
+                log.topics(),
+                membership,
+                committerSettings,
+                services.clock(),
+                Set.of(new ReplayTopic(settings.applicationId()).name()));
         String scope = config.getString(StreamsConfig.TRANSACTION_SCOPE_CONFIG);
         boolean shares = support.sharesTransactions()
                 && !scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK)

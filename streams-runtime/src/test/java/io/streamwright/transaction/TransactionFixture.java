@@ -71,8 +71,8 @@ abstract class TransactionFixture {
                 Jitter.NONE);
         var settings =
                 new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
-        committers =
-                new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock), loops);
+        committers = new OwnCommitters(
+                new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock, Set.of()), loops);
         writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(
                 new TransactionResources(

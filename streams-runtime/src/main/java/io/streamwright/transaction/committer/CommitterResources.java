@@ -1,7 +1,6 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
-import io.streamwright.assign.Subscription;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
@@ -15,13 +14,18 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.TopicPartition;
 
-/** The log, group membership and settings with which an instance's committers work. */
+/**
+ * The log, group membership and settings with which an instance's committers work.
+ *
+ * @param rareTopics those that any task may have written. No load has them, since they rarely exist
+ */
 public record CommitterResources(
         GroupCommitSupport support,
         LogTopics topics,
         GroupMembership membership,
         CommitterSettings settings,
-        Clock clock) {
+        Clock clock,
+        Set<String> rareTopics) {
     ErrorRules errors() {
         return settings.errors();
     }
@@ -32,15 +36,16 @@ public record CommitterResources(
 
     /** Returns those of the ids whose last transaction cannot be closed yet; see {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like) {
-        // Any task may have noted a replay. No load has that topic, since it rarely exists.
-        Set<String> replays = Set.of(settings.applicationId() + Subscription.REPLAYS_TOPIC_SUFFIX);
         WriterLoad load = like.load();
         var checked = new WriterOptions(
                 like.transactionalId(),
                 like.transactionTimeout(),
                 like.openTimeout(),
                 new WriterLoad(
-                        load.writers(), Sets.union(load.topics(), replays), load.changelogs(), load.hasDynamicTopics()),
+                        load.writers(),
+                        Sets.union(load.topics(), rareTopics),
+                        load.changelogs(),
+                        load.hasDynamicTopics()),
                 like.completion());
         return support.settle(transactionalIds, checked, membership.groupId());
     }

@@ -54,7 +54,8 @@ final class SteppedCommitters {
                 topics.apply(client.topics()),
                 members.apply(client.join(MemberOptions.of("app"), new WithoutTasks())),
                 settings,
-                clock);
+                clock,
+                Set.of());
         committers = new SharedCommitters(
                 resources,
                 instance,
