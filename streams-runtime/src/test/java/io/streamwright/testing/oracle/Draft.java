@@ -167,13 +167,12 @@ final class Draft {
                 && (!input.is(Trait.HELD_IN_THIS_TASK) || has(Feature.HELD_RESULTS_IN_ONE_TASK));
     }
 
-    /** Like {@link #isOnTime}, for the stream time of a whole task. Another input can be ahead, and it waits for no operator of that task. */
+    /** Like {@link #isOnTime}, for the stream time of a whole task, in which another input can be ahead. */
     boolean keepsUpWithItsTask(Lineage input) {
         return isOnTime(input)
                 && !workload.lags()
                 && !input.is(Trait.SHIFTED)
                 && !input.is(Trait.HELD_AT_THE_SOURCE)
-                && !input.is(Trait.HELD_IN_THIS_TASK)
                 && (!input.is(Trait.HELD) || has(Feature.HELD_RESULTS_IN_ONE_TASK));
     }
 

@@ -32,7 +32,8 @@ record Probe(String name, boolean isOnTime) {
     /** Takes all streams, since stream time also follows the other topics that the probe's task reads. */
     static Probe behind(RandomStreams.Node node, List<RandomStreams.Node> streams, Draft draft) {
         Lineage input = node.lineage();
-        boolean isOnTime = draft.keepsUpWithItsTask(input);
+        // A punctuation waits for no operator of its own task.
+        boolean isOnTime = draft.keepsUpWithItsTask(input) && !input.is(Trait.HELD_IN_THIS_TASK);
         if (isOnTime) {
             boolean meetsAnotherTopic = input.is(Trait.HELD)
                     && streams.stream().anyMatch(other -> other.lineage().is(Trait.HELD_BESIDE_ANOTHER_TOPIC));

@@ -34,7 +34,10 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 || hasOtherSerde(finding, running, next)
                 || hasOtherSerde(finding, next, running)
                 || running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
-                || next.views().stream().anyMatch(view -> names(finding, view) && wouldLackRows(view, running));
+                || next.views().stream()
+                        .anyMatch(view -> names(finding, view)
+                                && (wouldLackRows(view, running)
+                                        || (finding.contains("[outdated:") && mayInheritOrphan(view, running))));
     }
 
     /** The unnamed aggregation of a stream starts empty under another number, so the tables behind it cannot be rebuilt. */
@@ -94,8 +97,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
         if (view.isStored() && !running.views().contains(view) && followsSourceWithoutStore(view)) {
             return true;
         }
-        if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())
-                && !mayInheritOrphan(view, running)) {
+        if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())) {
             return false;
         }
         Predicate<View> getsAnotherStore = table -> !running.views().contains(table) || table.hasGeneratedStore();
