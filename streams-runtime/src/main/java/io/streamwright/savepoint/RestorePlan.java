@@ -103,7 +103,11 @@ final class RestorePlan {
         lines.addAll(retained.check(inputOffsets));
         planLaterInputs();
         manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
-        checkReplayed();
+        Optional<History> ofFormerId = isSameLog && !isOwnState()
+                ? History.ifAllowed(target.log(), manifest.applicationId())
+                : Optional.empty();
+        ofFormerId.ifPresent(this::inheritGrowth);
+        checkReplayed(ofFormerId);
         if (isSameLog) {
             inputs.checkOwnGlobals(
                     manifest.recorded(),
@@ -189,22 +193,30 @@ final class RestorePlan {
                 Maps.filterKeys(inputOffsets, input -> !options.intermediateTopics.contains(input.topic())));
     }
 
+    /** Takes over the rescales from before the savepoint, which no description of a store shows for a table without one. */
+    private void inheritGrowth(History saved) {
+        saved.grownInputs().stream()
+                .filter(grown -> manifest.topics(Role.INPUT).stream()
+                        .anyMatch(input -> input.name().equals(grown.topic())
+                                && input.partitions().size() > grown.formerCount()))
+                .filter(grown -> !inputs.history().grownInputs().contains(grown))
+                .forEach(inputs::addGrowth);
+    }
+
     /** Refuses to process replayed records twice, also those that other applications have added to the inputs. */
-    private void checkReplayed() {
+    private void checkReplayed(Optional<History> ofFormerId) {
         if (options.accepted.contains(ReplayLedger.COUNTED_TWICE)) {
             return;
         }
         Rewind again = rewindOfInputs();
         inputs.checkCopies(again, isOwnState() ? Optional.of(positionIn(inputs.history())) : Optional.empty());
-        if (isSameLog && !isOwnState()) {
-            History.ifAllowed(target.log(), manifest.applicationId()).ifPresent(saved -> {
-                ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                        .ifPresent(ledger -> ledger.checkRewind(check, saved, again, Optional.of(positionIn(saved))));
-                saved.gap()
-                        .ifPresent(gap -> check.ask(
-                                Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
-            });
-        }
+        ofFormerId.ifPresent(saved -> {
+            ReplayLedger.ofOther(target.log(), manifest.applicationId())
+                    .ifPresent(ledger -> ledger.checkRewind(check, saved, again, Optional.of(positionIn(saved))));
+            saved.gap()
+                    .ifPresent(gap ->
+                            check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
+        });
     }
 
     private boolean isOwnState() {

@@ -401,6 +401,24 @@ final class ShadowTest {
     }
 
     @Test
+    @Tag("slow")
+    void tableWithoutAStoreWasRescaled_shadowNeedsASavepoint_alsoUnderAnotherId() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.table("in").toStream().to("out");
+        Topology table = builder.build();
+        harness.write("in", "a", "1", "b", "1", "c", "1", "d", "1", "e", "1");
+        harness.runToEnd(table);
+        Savepoints.of(harness.settings()).rescale(Rescaling.to(6), directory.resolve("rescale"));
+        String finding = "a rescale has spread the keys of input in";
+
+        assertRefused(table, finding, SHADOW);
+
+        restore(save(), "application.id", "moved");
+        harness.runToEnd(table, "application.id", "moved");
+        assertRefused(table, finding, "application.id", "later", "shadow.of", "moved");
+    }
+
+    @Test
     void liveApplication_cannotBecomeAShadow_andStillRuns() throws InterruptedException {
         harness.write("in", "a", "1");
         harness.runToEnd(concatenating());

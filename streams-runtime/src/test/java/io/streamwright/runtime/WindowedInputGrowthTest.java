@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -15,6 +16,7 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,13 +103,12 @@ final class WindowedInputGrowthTest {
         assertThatThrownBy(this::reset).hasMessageContaining("--accept misplaced:in");
     }
 
-    /** The move leaves the offsets of the rescale behind, so that all records are checked. */
+    /** The move lacks the history with the offsets of the rescale, so that all records are checked. */
     private void rescaleAndMove() throws InterruptedException {
         rescale();
-        Savepoints.of(harness.settings(MOVED))
-                .restore(
-                        Savepoints.of(harness.settings()).create(directory.resolve("saved")),
-                        RestoreOptions.defaults());
+        Savepoint saved = Savepoints.of(harness.settings()).create(directory.resolve("saved"));
+        harness.log().topics().delete(DeploymentTopic.nameFor("app"));
+        Savepoints.of(harness.settings(MOVED)).restore(saved, RestoreOptions.defaults());
         harness.runToEnd(concatenating(), MOVED);
     }
 

@@ -255,7 +255,7 @@ public final class ShadowStart {
             throw refusal("its global tables on " + ownGlobals
                     + " would lack the rows from before its offsets. Start from the beginning");
         }
-        if (!topology.stores().isEmpty()) {
+        if (!topology.stores().isEmpty() || !topology.tables().all().isEmpty()) {
             ofOriginal
                     .events()
                     .grownInputs()
@@ -311,7 +311,7 @@ public final class ShadowStart {
         return Sets.difference(layout.inputPartitions(any -> true).keySet(), ShadowTopics.writtenFor(topology, config));
     }
 
-    /** A move or a switch leaves the history behind. The stores' descriptions still name the rescaled inputs, but no offsets. */
+    /** A restore may not have had the former id's history. The stores' descriptions still name the rescaled inputs, but no offsets. */
     private static Set<String> grownUnderFormerIds(DeploymentImage image) {
         Set<String> grown = new TreeSet<>();
         image.deployment()
