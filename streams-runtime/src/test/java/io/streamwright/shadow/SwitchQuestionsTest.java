@@ -485,14 +485,16 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertThat(pending.get().outputs()).containsExactly("out");
     }
 
-    /** Each version has another group, and the serde of the later ones cannot read the keys of the first. */
+    /** Each version has another group, and the later serde cannot read the first keys. Its class does not show that. */
     private static Consumer<StreamsBuilder> countsWithOtherKeys(int number) {
+        String mark = number == 0 ? "" : "!";
         Serde<String> marked = Serdes.serdeFrom(
-                (topic, key) -> (key + "!").getBytes(UTF_8), (topic, key) -> new String(key, 0, key.length - 1, UTF_8));
+                (topic, key) -> (key + mark).getBytes(UTF_8),
+                (topic, key) -> new String(key, 0, key.length - mark.length(), UTF_8));
         return builder -> builder.<String, Long>table("in", Materialized.as("rows"))
                 .groupBy((key, value) -> KeyValue.pair("group " + number, value), Grouped.as("groups"))
                 .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts-" + number)
-                        .withKeySerde(number == 0 ? Serdes.String() : marked))
+                        .withKeySerde(marked))
                 .toStream()
                 .to("out", Produced.keySerde(Serdes.String()));
     }
