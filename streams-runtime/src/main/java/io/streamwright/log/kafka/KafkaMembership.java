@@ -278,9 +278,12 @@ final class KafkaMembership implements GroupMembership {
             if (rebalances.isRebalanceWanted()) {
                 consumer.enforceRebalance("a member requested a new assignment");
             }
-            consumer.poll(POLL);
-            if (consumer.groupMetadata().generationId() >= 0) {
-                others.gone();
+            try {
+                consumer.poll(POLL);
+            } finally { // a poll can complete the join, and then be woken
+                if (consumer.groupMetadata().generationId() >= 0) {
+                    others.gone();
+                }
             }
             rebalances.throwRefusal();
         } catch (WakeupException woken) {
