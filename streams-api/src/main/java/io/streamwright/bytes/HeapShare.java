@@ -25,6 +25,12 @@ public enum HeapShare {
     SUPPLIED_ROW_BATCH(64),
     /** The keys that a task reads ahead to correct an output. */
     CORRECTED_KEYS_OF_A_TASK(512, 2),
+    /** The hashes of keys that a check of a deployment or an edit follows through a store. */
+    FOLLOWED_KEYS(16, 64),
+    /** The results of a task's calls that are kept for a rewind, until they are committed. */
+    CALL_RESULTS_OF_A_TASK(128, 8),
+    /** The partial aggregates of one combining aggregation in one task. */
+    COMBINED_RECORDS(512, 2),
     UNCOMMITTED_OUTPUT(16, 64),
     PRODUCER_BUFFERS(8, 256),
     SINK_BATCHES(16, 32),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * off is refused at startup until the former topic is drained.
  *
  * <p>Cogroups and tables are not combined, and {@code merge.repartition.topics} can prevent combining by sharing or
- * moving the topic. A task holds about 2 MiB for each aggregation, and pauses combining while it saves few records.
+ * moving the topic. A task holds up to 2 MiB for each aggregation, and pauses combining while it saves few records.
  * Numbers, strings and Java records of those are fastest; other aggregates are serialized after each record. A late
  * partial aggregate counts as one late record.
  *

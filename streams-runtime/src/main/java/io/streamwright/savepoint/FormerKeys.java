@@ -1,6 +1,7 @@
 package io.streamwright.savepoint;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.rows.RegistryPrefix;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Finds the stores and topics that still have keys which an edit has rewritten elsewhere. Confined to one thread. */
 final class FormerKeys {
-    private static final int MAX_KEYS = 1_000_000;
+    /** Each takes about 60 bytes. */
+    private static final long MAX_KEYS = HeapShare.FOLLOWED_KEYS.bytes() / 60;
 
     private final Map<String, Rewritten> byStore = new HashMap<>();
 

@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator.async;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Primitives;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.dsl.operator.async.Attempts.Stage;
 import io.streamwright.dsl.operator.async.PendingRecords.Entry;
 import io.streamwright.topology.OperatorWork;
@@ -27,7 +28,7 @@ final class TaskCalls implements OperatorWork.Lasting {
     /** A record may never come again, if the steps before the operator are not deterministic. */
     private static final int MAX_COMMITS_UNCLAIMED = 16;
 
-    private static final long MAX_FORWARDED_BYTES = 8 << 20;
+    private static final long MAX_FORWARDED_BYTES = HeapShare.CALL_RESULTS_OF_A_TASK.bytes();
     private static final int BYTES_PER_RECORD = 256;
 
     final CallLimits.Account account;

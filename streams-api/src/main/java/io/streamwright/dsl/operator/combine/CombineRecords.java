@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.HeaderCopies;
 import io.streamwright.dsl.operator.Slice;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class CombineRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualProcessor<K, V, K, V> implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(CombineRecords.class);
-    private static final long MAX_HELD_BYTES = 2 * 1024 * 1024;
+    private static final long MAX_HELD_BYTES = HeapShare.COMBINED_RECORDS.bytes();
     private static final int OVERHEAD_BYTES = 256;
 
     private final Combiner combiner;
