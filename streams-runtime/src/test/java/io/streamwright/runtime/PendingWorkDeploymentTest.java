@@ -39,6 +39,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,26 @@ final class PendingWorkDeploymentTest {
                     null,
                     LogRecord.NO_HEADERS);
             crashed.flush().join();
+            harness.runToEnd(topology());
+        }
+
+        assertThat(harness.read("out")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-pending-changelog", "-repartition"})
+    @Tag("slow")
+    void crashLeftATransactionOpen_versionWithoutTheOperatorWaitsForItsAbort(String suffix)
+            throws InterruptedException {
+        harness.runToEnd(topology(KStream::repartition, CALL));
+        var timeout = Duration.ofSeconds(2);
+
+        try (TransactionalWriter crashed = harness.log().openWriter(new WriterOptions("crashed", timeout, MINUTE))) {
+            crashed.begin();
+            crashed.append(
+                    new TopicPartition(topicEndingIn(suffix), 0), 1, new byte[] {'k'}, null, LogRecord.NO_HEADERS);
+            crashed.flush().join();
+            harness.write("in", "bob", "jam");
             harness.runToEnd(topology());
         }
 

@@ -129,7 +129,10 @@ public final class DeploymentCheck {
         this.writer = new DeploymentWriter(deploymentTopic, clock);
         this.image = new DeploymentImage(applicationId, DeploymentImage.Presence.UNLISTED, /* hasShadowMark= */ false);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
-        this.pending = new PendingWorkCheck(log, applicationId);
+        this.pending = new PendingWorkCheck(
+                log,
+                applicationId,
+                new OpenTransactions(log, clock, config.commitLimits().transactionTimeoutMs()));
         this.readings = new Readings(writer);
         this.serdes = new SerdeCheck(log, config, readings, clock);
         this.config = config;

@@ -90,16 +90,30 @@ public final class DeploymentReport {
         isNeverTolerated |= !accepts(Kind.STATE, store);
     }
 
-    void abandoned(String store, String finding, RowKind work, String reason) {
+    void abandoned(String store, RowKind work, String reason) {
         isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
                 Kind.PENDING,
                 store,
-                finding + " " + work.pendingWork().orElse("windows that are emitted only when they close") + ", but "
+                "it holds " + describe(work) + ", but "
                         + reason
                         + (work == RowKind.CALLS
                                 ? ", or " + DRAIN
                                 : ", or run the previous version until nothing is pending"));
+    }
+
+    void hidden(String store, String changelog, RowKind work) {
+        isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
+        incompatible(
+                Kind.PENDING,
+                store,
+                "its changelog has an open transaction that has not timed out. It may hide " + describe(work)
+                        + ", which this version would abandon. Start again later, or let an administrator run: streamwright transactions --repair "
+                        + changelog);
+    }
+
+    private static String describe(RowKind work) {
+        return work.pendingWork().orElse("windows that are emitted only when they close");
     }
 
     void unforwarded(String store) {

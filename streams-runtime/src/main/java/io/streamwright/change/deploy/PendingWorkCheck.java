@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the deployment that makes a change is checked, since an earlier one may have accepted a loss.
  */
-record PendingWorkCheck(LogClient log, String applicationId) {
-    /** They take about 30 MB of heap. */
-    private static final int MAX_FOLLOWED_KEYS = 500_000;
+record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions transactions) {
+    /** Each takes about 60 bytes. */
+    private static final int MAX_FOLLOWED_KEYS = (int) (HeapShare.FOLLOWED_KEYS.bytes() / 60);
 
     /**
      * Reports a store of the previous deployment if it would lose pending work.
@@ -43,20 +44,16 @@ record PendingWorkCheck(LogClient log, String applicationId) {
 
     private void verify(String name, StoreRecord store, String change, DeploymentReport report) {
         List<RowKind> kinds = kindsOfWorkIn(name, store);
-        // First, since the transaction may commit during the search. A guessed kind needs rows that confirm it.
+        // A guessed kind needs rows that confirm it.
         boolean isHidden = !kinds.isEmpty()
                 && RecordedKinds.candidates(name, store).size() == 1
-                && hasOpenTransaction(store.topic());
+                && !transactions.awaitEndIn(store.topic());
         Optional<RowKind> found =
                 kinds.stream().filter(kind -> hasLiveRows(store.topic(), kind)).findFirst();
         if (found.isPresent()) {
-            report.abandoned(name, "it holds", found.get(), change);
+            report.abandoned(name, found.get(), change);
         } else if (isHidden) {
-            report.abandoned(
-                    name,
-                    "its changelog has an open transaction, which a crash can leave until transaction.timeout.ms has passed. That may hide",
-                    kinds.get(0),
-                    change);
+            report.hidden(name, store.topic(), kinds.get(0));
         }
     }
 
@@ -114,17 +111,12 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 .toList();
     }
 
-    private boolean hasOpenTransaction(String topic) {
-        List<TopicPartition> partitions = RowSample.partitionsOf(log, topic);
-        return !log.topics().stableOffsets(partitions).equals(log.topics().endOffsets(partitions));
-    }
-
     /** Returns whether a store only holds pending work, and its changelog shows that there is none. */
     boolean isEmptyHolder(DeclaredStore store) {
         RowKind kind = store.role().kind();
         return kind.pendingWork().isPresent()
                 && !store.topic().isEmpty()
-                && !hasOpenTransaction(store.topic())
+                && transactions.awaitEndIn(store.topic())
                 && !hasLiveRows(store.topic(), kind);
     }
 
@@ -142,20 +134,18 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 partition -> partition.topic().equals(topic));
     }
 
-    /** Returns whether a repartition topic has unread records, or an open transaction that may hide some. */
+    /** Returns whether a repartition topic has unread records, or a hanging transaction that may hide some. */
     boolean hasUnreadRecords(String topic) {
+        if (!transactions.awaitEndIn(topic)) {
+            return true;
+        }
         Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets(topic);
-        return hasOpenTransaction(topic)
-                || log.topics().stableOffsets(RowSample.partitionsOf(log, topic)).entrySet().stream()
-                        .anyMatch(end -> {
-                            OffsetAndMetadata read = committed.get(end.getKey());
-                            return !CommittedScan.scan(
-                                    log,
-                                    end.getKey(),
-                                    read == null ? 0 : read.offset(),
-                                    end.getValue(),
-                                    record -> false);
-                        });
+        return log.topics().stableOffsets(RowSample.partitionsOf(log, topic)).entrySet().stream()
+                .anyMatch(end -> {
+                    OffsetAndMetadata read = committed.get(end.getKey());
+                    return !CommittedScan.scan(
+                            log, end.getKey(), read == null ? 0 : read.offset(), end.getValue(), record -> false);
+                });
     }
 
     /**
