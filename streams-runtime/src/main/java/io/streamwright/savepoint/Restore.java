@@ -93,7 +93,7 @@ record Restore(
             plan.retained.writeFormerRows(
                     (rows, count, partition) -> copy(rows, count, partition, LogRecord::headers, writer));
             plan.repeatedInputs.forEach(input -> repeatUnread(input, writer));
-            plan.shadow.mark(repair.creation(), writer);
+            plan.shadow.mark(repair.creation(), plan.movedInputs, writer);
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
 

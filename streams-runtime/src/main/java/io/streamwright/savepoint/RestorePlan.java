@@ -52,6 +52,9 @@ final class RestorePlan {
     final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
     final List<String> lines = new ArrayList<>();
 
+    /** The inputs that do not continue where the saved state has stopped reading them. */
+    final Set<String> movedInputs = new TreeSet<>();
+
     /** The new partition counts of the topics that are kept and grow. */
     final Map<String, Integer> grownTopics = new TreeMap<>();
 
@@ -459,6 +462,9 @@ final class RestorePlan {
         // The state already has the records below a saved offset that still applies.
         inputOffsets.putAll(
                 isSameTopic && !hasExpired ? Maps.difference(available, saved).entriesInCommon() : Map.of());
+        if (hasExpired || !inputOffsets.entrySet().containsAll(saved.entrySet())) {
+            movedInputs.add(name);
+        }
         lines.add("start input " + name + " at the offsets "
                 + IntStream.range(0, saved.size())
                         .mapToObj(number -> inputOffsets.get(new TopicPartition(name, number)))

@@ -111,7 +111,7 @@ final class ShadowRestore {
     }
 
     /** Keeps a shadow from making even its first start without the setting, and notes where its comparisons begin. */
-    void mark(TopicCreation creation, TransactionalWriter writer) {
+    void mark(TopicCreation creation, Set<String> movedInputs, TransactionalWriter writer) {
         if (isLiveWithCopies
                 && check.application().readImage().retirement().isEmpty()) { // another cluster lacks its history
             ShadowRecord.createTopic(names, creation);
@@ -133,7 +133,7 @@ final class ShadowRestore {
                                         output.offsets().get(number)))));
         ShadowRecord.createTopic(names, creation);
         writer.begin();
-        ShadowRecord.ofRestore(manifest.applicationId(), ends)
+        ShadowRecord.ofRestore(manifest.applicationId(), manifest.createdMs(), ends, movedInputs)
                 .appendTo(writer, names, Clock.system().nowMs());
         StoppedApplication.commit(writer);
     }

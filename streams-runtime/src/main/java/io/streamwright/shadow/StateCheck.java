@@ -19,6 +19,7 @@ import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks before a switch unless the shadow's state is known to be whole: each store has had all records of its inputs, and all edits of the
@@ -44,9 +45,9 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 ". Start it from a new savepoint");
         ask(
                 check,
-                globalsBeforeStores(),
-                "the shadow has computed its stores without the former rows of the global tables on ",
-                ". Start it from a savepoint");
+                changedGlobals(),
+                "the shadow may have computed its stores with other rows of the global tables on ",
+                ", which can have changed since the original processed the same records. Start it from a savepoint from after their last change");
     }
 
     /** Asks about the input that the shadow has lost while it caught up. */
@@ -94,23 +95,42 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         .collect(Collectors.toSet()));
     }
 
-    /** Returns the inputs of the tasks that retention has overtaken. The original has written the results of those without state. */
+    /** Returns the inputs of the tasks that retention has overtaken. The original has written the results of those without state or table. */
     private Set<String> expiredInputs() {
         InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        // The record does not tell which inputs such a table has.
+        boolean hasTableWithoutStore = own.outputs().orElse(Map.of()).values().stream()
+                .anyMatch(table -> table.isWritten() && table.stores().isEmpty());
         return Sets.filter(
                 Inventory.topicsOf(Maps.filterValues(shadow.application.offsets(), LossMark::isIn)
                         .keySet()),
-                topic -> readers.uses().containsRow(topic) || OwnTopics.isRepartition(shadow.id(), topic));
+                topic -> hasTableWithoutStore
+                        || readers.uses().containsRow(topic)
+                        || OwnTopics.isRepartition(shadow.id(), topic));
     }
 
     /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */
-    private Set<String> globalsBeforeStores() {
-        boolean hasReprocessed = !record.beginning().hasState()
-                && InputReaders.in(own.stores(), Map.of()).uses().containsValue(InputUse.RECORDS);
-        return own.topics()
-                .filter(any -> hasReprocessed)
+    private Set<String> changedGlobals() {
+        Set<String> globals = own.topics()
+                .filter(any -> InputReaders.in(own.stores(), Map.of()).uses().containsValue(InputUse.RECORDS))
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
+        if (globals.isEmpty() || !record.beginning().hasState()) {
+            return globals;
+        }
+        return record.beginning()
+                .savedMs()
+                .map(savedMs -> writtenSince(savedMs, globals))
+                .orElse(Set.of());
+    }
+
+    private Set<String> writtenSince(long timeMs, Set<String> topics) {
+        Set<TopicPartition> partitions = shadow.application.partitionsOf(topics);
+        Map<TopicPartition, Long> ends = shadow.topics().stableOffsets(partitions);
+        return Inventory.topicsOf(Maps.filterEntries(
+                        shadow.topics().offsetsAt(partitions, timeMs),
+                        first -> first.getValue() < ends.getOrDefault(first.getKey(), 0L))
+                .keySet());
     }
 
     /** If an earlier release has started the shadow, only the original's stores can have been in its savepoint. */

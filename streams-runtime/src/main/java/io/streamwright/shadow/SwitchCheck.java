@@ -164,11 +164,7 @@ final class SwitchCheck {
         Optional<RecordedTopics> ofOriginal = recorded.topics();
         List<String> lines =
                 new ArrayList<>(warningsOfNewOutputs(new TableCheck(shadow, record, recorded, own, check)));
-        Sets.filter(tables, table -> !shadow.isUnwritten(table))
-                .forEach(
-                        table -> lines.add(
-                                "--correct deletes the keys of " + table
-                                        + " that the shadow lacks, also those of other producers. If it has any, stop here and leave it out"));
+        lines.addAll(warningsOfCorrections(tables));
         // A copy outlasts the version of the shadow that has written it.
         Set<String> written =
                 own.topics().map(topics -> declared(topics.outputs())).orElse(outputs);
@@ -195,6 +191,24 @@ final class SwitchCheck {
                 .forEach(party ->
                         ExpiringRecords.doubt(party.topics(), party.id()).ifPresent(lines::add));
         return Lists.transform(lines, line -> "WARNING: " + line);
+    }
+
+    private List<String> warningsOfCorrections(Set<String> corrected) {
+        return corrected.stream()
+                .filter(table -> !shadow.isUnwritten(table))
+                .map(
+                        table -> "--correct deletes the keys of " + table
+                                + " that the shadow lacks, also those of other producers. If it has any, stop here and leave it out")
+                .toList();
+    }
+
+    /** Checks only some corrections, and returns warnings. */
+    List<String> beforeCorrecting(Set<String> corrected) {
+        Deployment theirs = original.readImage().deployment();
+        corrected.forEach(
+                new TableCheck(shadow, record, theirs, shadow.readImage().deployment(), check)::beforeCorrecting);
+        check.conclude();
+        return Lists.transform(warningsOfCorrections(corrected), line -> "WARNING: " + line);
     }
 
     /** Gives each warning once. A copy can get its first records during the switch. */

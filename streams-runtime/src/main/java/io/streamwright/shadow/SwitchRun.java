@@ -43,8 +43,11 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         }
         SwitchCheck check = check();
         check.requireAccess();
-        if (own.isLive() || retirementIn(original.readImage()).isPresent()) {
-            return List.of("finish the switch, for which application " + original.id() + " is retired already");
+        Optional<Entry.Retirement> earlier = retirementIn(original.readImage());
+        if (own.isLive() || earlier.isPresent()) {
+            List<String> lines = new ArrayList<>(checkAddedTables(check, earlier, own));
+            lines.add("finish the switch, for which application " + original.id() + " is retired already");
+            return lines;
         }
         List<String> lines = new ArrayList<>(check.beforeCut());
         lines.add("drain " + original.id() + " and " + shadow.id()
@@ -74,6 +77,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
             giveUp(ofOriginal, own); // the original must not wait while the shadow catches up
             check.beforeCut().forEach(options.progress());
         }
+        checkAddedTables(check, earlier, own).forEach(options.progress());
         Cut cut = isDecided
                 ? own.cutFor(shadow.id())
                         .orElseThrow(() -> new SwitchException("application " + original.id()
@@ -105,6 +109,13 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         }
         check.afterSwitch(options.progress());
         return true;
+    }
+
+    /** Checks the corrections that the run which retired the original did not have, and returns warnings. */
+    private List<String> checkAddedTables(SwitchCheck check, Optional<Entry.Retirement> earlier, DeploymentImage own) {
+        return earlier.filter(any -> !own.isLive())
+                .map(decided -> check.beforeCorrecting(Sets.difference(options.tables(), decided.correctedTables())))
+                .orElse(List.of());
     }
 
     boolean cancel() {
@@ -241,12 +252,17 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
             options.progress().accept("reading " + table + " and its copy");
             new TableCorrection(shadow, record.beginning(), table).run(options.progress());
         }
-        Deployment recorded = shadow.readImage().deployment();
+        DeploymentImage own = shadow.readImage();
+        Deployment recorded = own.deployment();
         List<Entry> entries = new ArrayList<>(List.of(new Entry.Live()));
         recorded.topics()
                 .map(topics -> withDroppedOutputs(recorded.withoutGaps())
                         .withTopics(topics.live(new ShadowTopics(shadow.id()))))
                 .ifPresent(live -> entries.addAll(recorded.changesTo(live)));
+        // Later shadows and resets must know of the rescales, also if this version has no state.
+        original.readImage().events().grownInputs().stream()
+                .filter(grown -> !own.events().grownInputs().contains(grown))
+                .forEach(grown -> entries.add(new Entry.Noted(grown)));
         shadow.instances.commit(entries);
     }
 

@@ -16,6 +16,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueMapper;
+import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
@@ -188,6 +189,21 @@ final class SwitchTest {
         tool().correcting(Set.of("out")).run(AppHarness.LONG);
 
         assertThat(rows()).isEqualTo(Map.of("old", "1", "dropped", "2"));
+    }
+
+    @Test
+    void successorOfARescaledApplicationHasNoState_itsShadowStillKnowsOfTheRescale() throws InterruptedException {
+        Topology copy = topology(builder -> builder.stream("in").to("out"));
+        harness.write("in", "a", "1", "b", "2", "c", "3", "d", "4", "e", "5");
+        harness.runToEnd(table("", value -> value));
+        Savepoints.of(harness.settings()).rescale(Rescaling.to(6), directory.resolve("rescale"));
+        start(table("", value -> value));
+        start(copy, SHADOW);
+        tool().accepting(Set.of("uncorrected")).run(AppHarness.LONG);
+
+        assertThatThrownBy(() ->
+                        start(table("", value -> value), new String[] {"application.id", "third", "shadow.of", "next"}))
+                .hasMessageContaining("a rescale has spread the keys of input in");
     }
 
     @Test

@@ -420,22 +420,95 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startShadow(sums(in -> in));
         shadow.stop(false);
         write(100);
-        original.committedOffsets()
-                .forEach((input, read) -> original.cluster().partition(input).deleteBefore(read.offset()));
+        expireReadInput();
         startShadow(sums(in -> in));
 
         assertThatThrownBy(tool()::plan).hasMessageContaining("may lack records of [in]");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sum", "table", "events"})
+    void restoreSkipsExpiredInput_asksIfStateOrATableLacksIt(String results) {
+        Consumer<StreamsBuilder> code = results.equals("table") ? SwitchQuestionsTest::copyTable : sums(in -> in);
+        startOriginal(code, 1);
+        Savepoint saved = save();
+        write(100);
+        expireReadInput();
+        shadow.savepoints().restore(saved, RestoreOptions.defaults().startingAt(StartingPoint.earliest()));
+
+        if (results.equals("events")) {
+            startShadow(builder -> builder.stream("in").to("out"));
+            assertThat(tool().plan()).contains("retire app");
+        } else {
+            startShadow(code);
+            assertThatThrownBy(tool()::plan).hasMessageContaining("may lack records of [in]");
+        }
+    }
+
+    @Test
+    void inputOfATableWithoutAStoreExpiresWhileTheShadowIsStopped_asksBeforeACorrection() {
+        startOriginal(SwitchQuestionsTest::copyTable, 1);
+        startShadow(SwitchQuestionsTest::copyTable);
+        shadow.stop(false);
+        write(100);
+        expireReadInput();
+        startShadow(SwitchQuestionsTest::copyTable);
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContaining("may lack records of [in]");
+        assertThat(values("out")).containsExactly(1L, 100L);
+    }
+
+    private static void copyTable(StreamsBuilder builder) {
+        builder.table("in").toStream().to("out");
+    }
+
+    private void expireReadInput() {
+        original.committedOffsets()
+                .forEach((input, read) -> original.cluster().partition(input).deleteBefore(read.offset()));
+    }
+
+    @Test
+    void correctionIsAddedToAnInterruptedSwitch_asksItsQuestions() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        assertThatThrownBy(
+                        () -> run(tool().withProgress(line -> Preconditions.checkState(!line.endsWith("is retired")))))
+                .hasMessageContaining("unfinished");
+        Map<Object, Object> settings = new HashMap<>(shadow.settingsOfTools());
+        settings.put(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "output:out");
+        ShadowSwitch repeated = tool(settings).correcting(Set.of("out"));
+
+        assertThatThrownBy(repeated::plan).hasMessageContaining("--accept other-producers");
+        assertThatThrownBy(() -> run(repeated)).hasMessageContaining("--accept other-producers");
+        run(tool().correcting(Set.of("out")));
+        assertThat(lines).anyMatch(line -> line.contains("other producers"));
+    }
+
     @Test
     void sumOfAGlobalJoinIsComputedAgain_asks() {
-        Consumer<StreamsBuilder> code = builder -> sums(in -> in.leftJoin(
-                        builder.<String, Long>globalTable("other"), (key, value) -> key, (value, rate) -> value))
-                .accept(builder);
-        startOriginal(code, 1);
-        startShadow(code);
+        startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
+        startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
 
         assertAsks("partial-state", "global tables on [other]");
+    }
+
+    @Test
+    void sumOfAGlobalJoinIsRestored_asksOnceTheGlobalTableHasChanged() {
+        startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
+        original.write(List.of(new ProducerRecord<>("other", null, 0L, "a", 1L)));
+        restore(save());
+        startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
+        assertThat(tool().plan()).contains("retire app");
+
+        original.write(List.of(new ProducerRecord<>("other", null, System.currentTimeMillis(), "a", 2L)));
+
+        assertAsks("partial-state", "global tables on [other]");
+    }
+
+    private static void sumBehindGlobalJoin(StreamsBuilder builder) {
+        sums(in -> in.leftJoin(builder.<String, Long>globalTable("other"), (key, value) -> key, (value, rate) -> value))
+                .accept(builder);
     }
 
     @ParameterizedTest

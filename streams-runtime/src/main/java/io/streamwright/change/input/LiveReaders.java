@@ -37,7 +37,8 @@ public final class LiveReaders {
         this.inputsOfTables = InputReaders.inputsOfTables(topology, layout, applicationId);
     }
 
-    Set<String> inputsWithoutState() {
+    /** Returns the inputs on which no store and no table depends. */
+    public Set<String> inputsWithoutState() {
         return Set.copyOf(Sets.difference(
                 layout.inputPartitions(any -> true).keySet(),
                 Sets.union(readers.uses().rowKeySet(), inputsOfTables)));

@@ -91,13 +91,20 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         Boolean.parseBoolean(fields.get("has.state")),
                         list.apply("exact"),
                         ends,
-                        Optional.of("partial").filter(fields::containsKey).map(list)),
+                        Optional.of("partial").filter(fields::containsKey).map(list),
+                        Optional.ofNullable(fields.get("saved.ms")).map(Long::valueOf)),
                 list.apply("reads"),
                 list.apply("read.before"));
     }
 
-    /** Returns the record that a restore leaves for the next start, with the ends that the original's outputs had at the savepoint. */
-    public static ShadowRecord ofRestore(String savedId, Map<TopicPartition, Long> endOffsets) {
+    /**
+     * Returns the record that a restore leaves for the next start.
+     *
+     * @param endOffsets those that the original's outputs had at the savepoint
+     * @param movedInputs those that do not continue at their saved offsets
+     */
+    public static ShadowRecord ofRestore(
+            String savedId, long savedMs, Map<TopicPartition, Long> endOffsets, Set<String> movedInputs) {
         return new ShadowRecord(
                 savedId,
                 new Beginning(
@@ -106,7 +113,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         true,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
                         endOffsets,
-                        Optional.empty()),
+                        Optional.of(Set.copyOf(movedInputs)),
+                        Optional.of(savedMs)),
                 Set.of(),
                 Set.of());
     }
@@ -142,7 +150,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                 + beginning
                         .partialInputs
                         .map(topics -> "\npartial=" + String.join(",", topics))
-                        .orElse("");
+                        .orElse("")
+                + beginning.savedMs.map(timeMs -> "\nsaved.ms=" + timeMs).orElse("");
         writer.append(
                 new TopicPartition(names.mark(), 0),
                 nowMs,
@@ -160,6 +169,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param exactOutputs those whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
      * @param partialInputs those that may have lacked records for its stores then or since; empty in the records of earlier releases
+     * @param savedMs when the original's savepoint was taken, if that is known
      */
     public record Beginning(
             String rewind,
@@ -167,7 +177,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
             boolean hasState,
             Set<String> exactOutputs,
             Map<TopicPartition, Long> endOffsets,
-            Optional<Set<String>> partialInputs) {
+            Optional<Set<String>> partialInputs,
+            Optional<Long> savedMs) {
         public Beginning {
             exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);
@@ -182,7 +193,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                             hasState,
                             exactOutputs,
                             endOffsets,
-                            Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))));
+                            Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))),
+                            savedMs);
         }
 
         /** Returns the offset of an output from which the shadow must have each result too. */

@@ -13,6 +13,7 @@ import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
@@ -275,14 +276,17 @@ public final class ShadowStart {
         boolean hasOtherState = restored.isEmpty() && areOfTasks(offsets);
         Set<String> unknown = hasOtherState
                 ? InputReaders.of(topology, layout, names.id()).uses().rowKeySet()
-                : Set.of();
+                : Sets.difference(
+                        restored.flatMap(ShadowRecord.Beginning::partialInputs).orElse(Set.of()),
+                        new LiveReaders(topology, layout, names.id(), Map.of()).inputsWithoutState());
         return new ShadowRecord.Beginning(
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
-                Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));
+                Optional.of(Sets.union(partialInputs(layout, offsets), unknown)),
+                restored.flatMap(ShadowRecord.Beginning::savedMs));
     }
 
     /** By the time of a switch, the inputs no longer show what the shadow has found in them. A restore has checked its rows. */
