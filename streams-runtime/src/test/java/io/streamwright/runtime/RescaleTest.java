@@ -273,6 +273,7 @@ final class RescaleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"response", "response of a second join", "subscription"})
+    @Tag("slow")
     void foreignKeyJoinOfWindowsIsReplayedAfterARescale_joinsEveryWindow(String skipped) throws InterruptedException {
         harness.createTopic("right", 4);
         harness.write("right", List.of(new ProducerRecord<>("right", null, 1L, "b", "b")));

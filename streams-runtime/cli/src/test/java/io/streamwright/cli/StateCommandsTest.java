@@ -101,6 +101,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void check_reportsEachPurpose_andFailsIfTheApplicationCannotRun() {
         assertThat(succeed("check SHOP")).contains("processing: works", "savepoint restore: works", "rescale: works");
         execute("check --input-topics missing SHOP", 1);
@@ -202,6 +203,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsAreChanged_inTheTypesOfTheirStores() throws IOException {
         Files.writeString(directory.resolve("limits.csv"), "\uFEFFname,limit\r\nann,5\r\nbob,6\r\nann,9\r\n");
 
