@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.topology.RowKind;
 import java.util.Arrays;
 import java.util.Collection;
@@ -56,6 +57,11 @@ public record Partitioning(
         PARTITION,
         /** Only the user knows, whose processor or partitioner decides. */
         UNKNOWN
+    }
+
+    /** Returns the partition that the default partitioner chooses for a key without its windows. */
+    public static int partitionOf(byte[] key, int windowBytes, int partitions) {
+        return KeyPartitioner.partition(withoutWindow(key, windowBytes), partitions);
     }
 
     public static byte[] withoutWindow(byte[] key, int windowBytes) {

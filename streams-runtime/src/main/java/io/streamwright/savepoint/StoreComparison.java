@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.KeyDifference.Side;
@@ -85,8 +84,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
                 .orElse(0);
         var isFound = new AtomicBoolean();
         notes.forEach((number, file) -> file.forEach(scratch.path(), note -> {
-            byte[] key = Partitioning.withoutWindow(Objects.requireNonNull(note.key()), windowBytes);
-            if (KeyPartitioner.partition(key, notes.size()) != number) {
+            if (Partitioning.partitionOf(Objects.requireNonNull(note.key()), windowBytes, notes.size()) != number) {
                 isFound.set(true);
             }
         }));

@@ -13,7 +13,6 @@ import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
@@ -242,8 +241,7 @@ public final class InputCheck {
                         starts.getOrDefault(partition, Long.MAX_VALUE),
                         Math.min(grown.endOffsets().get(partition.partition()), ends.getOrDefault(partition, 0L)),
                         record -> record.key() != null
-                                && KeyPartitioner.partition(
-                                                Partitioning.withoutWindow(record.key(), windowBytes), ends.size())
+                                && Partitioning.partitionOf(record.key(), windowBytes, ends.size())
                                         != partition.partition()));
     }
 

@@ -5,7 +5,6 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.topology.RowKind;
 import java.util.Collections;
 import java.util.HashMap;
@@ -157,6 +156,6 @@ public final class ReplayPlacement {
     }
 
     private static int partitionOf(byte[] key, int windowBytes, int count) {
-        return KeyPartitioner.partition(Partitioning.withoutWindow(key, windowBytes), count);
+        return Partitioning.partitionOf(key, windowBytes, count);
     }
 }

@@ -23,7 +23,6 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.TransactionApi;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
@@ -357,11 +356,10 @@ public final class ShadowStart {
             if (record.offset() >= endOffset || record.key() == null) {
                 return true;
             }
-            byte[] key = Partitioning.withoutWindow(record.key(), windowBytes);
-            if (KeyPartitioner.partition(key, partitions) != input.partition()) {
+            if (Partitioning.partitionOf(record.key(), windowBytes, partitions) != input.partition()) {
                 return false;
             }
-            inPlace.add(Bytes.wrap(key));
+            inPlace.add(Bytes.wrap(Partitioning.withoutWindow(record.key(), windowBytes)));
             return inPlace.size() < CONCLUSIVE_KEYS;
         });
         return !hasReadAll && inPlace.size() < CONCLUSIVE_KEYS;
