@@ -103,9 +103,9 @@ final class TimeAlignment {
                 raise(forOriginal.row(partition), pair.originalStore, one, other);
                 raise(forShadow.row(partition), pair.shadowStore, other, one);
             });
-        } else if (pair.emitsByTime() || pair.shadow.isEmpty()) {
-            // A suppression shows any other difference of its window itself.
-
+        } else if (pair.emitsByTime() || pair.shadow.isEmpty() || !pair.hasLikeTimestamps()) {
+            // A suppression shows any other difference of its window itself. If it was empty at its start, it knows no
+            // timestamps.
             unmatched.add(pair.shadowStore);
         }
     }
@@ -147,15 +147,22 @@ final class TimeAlignment {
         boolean isComparable() {
             return original.keySet().equals(shadow.keySet())
                     && all().mapToInt(OperatorTime::rule).distinct().count() == 1
-                    && canReach(original, shadow)
-                    && canReach(shadow, original);
+                    && hasLikeTimestamps();
         }
 
-        /** New code may give records other timestamps. A time beyond all of them would make the next records late. */
+        boolean hasLikeTimestamps() {
+            return original.isEmpty() || shadow.isEmpty() || (canReach(original, shadow) && canReach(shadow, original));
+        }
+
+        /**
+         * New code may give records other timestamps. A time beyond all of them would make the next records late. An operator that has had no
+         * record since its start goes by its time.
+         */
         private static boolean canReach(Map<Integer, OperatorTime> own, Map<Integer, OperatorTime> other) {
+            long timeMs = highest(own, OperatorTime::timeMs);
             long newestMs = highest(own, OperatorTime::newestMs);
-            return newestMs >= highest(other, OperatorTime::newestMs)
-                    || Math.max(newestMs, highest(own, OperatorTime::timeMs)) >= highest(other, OperatorTime::timeMs);
+            return (newestMs < 0 ? timeMs : newestMs) >= highest(other, OperatorTime::newestMs)
+                    || Math.max(newestMs, timeMs) >= highest(other, OperatorTime::timeMs);
         }
 
         private static long highest(Map<Integer, OperatorTime> times, ToLongFunction<OperatorTime> part) {
