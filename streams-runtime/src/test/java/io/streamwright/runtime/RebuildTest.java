@@ -22,6 +22,7 @@ import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -52,6 +53,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -487,6 +489,35 @@ final class RebuildTest {
         run(version.apply(List.of("b", "a")));
 
         assertThat(List.of(table("a"), table("b"))).containsExactly("{a=2}", "{b=2}");
+    }
+
+    /** A lenient run records nothing about a serde of the user. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unnamedTableWouldClearRowsThatItCannotRead_isRefusedAlsoIfNotStrict(boolean hasOwnSerde) {
+        Serde<String> texts = hasOwnSerde
+                ? Serdes.serdeFrom((topic, text) -> text.getBytes(UTF_8), (topic, text) -> new String(text, UTF_8))
+                : Serdes.String();
+        Function<List<String>, Consumer<StreamsBuilder>> version = outputs -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            for (String output : outputs) {
+                KGroupedTable<String, String> groups = orders.groupBy((id, order) -> KeyValue.pair(output, id));
+                to(
+                        output,
+                        output.equals("a")
+                                ? groups.count()
+                                : groups.aggregate(
+                                        () -> "",
+                                        (key, id, ids) -> ids + id,
+                                        (key, id, ids) -> ids.replace(id, ""),
+                                        Materialized.with(null, texts)));
+            }
+        };
+        run(version.apply(List.of("a", "b")), "streamwright.strict", "false");
+
+        assertThatThrownBy(() -> run(version.apply(List.of("b", "a")), "streamwright.strict", "false"))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContaining("[values:KTABLE-AGGREGATE");
     }
 
     @ParameterizedTest

@@ -390,7 +390,7 @@ public final class DeploymentCheck {
                                     && !pending.isEmptyHolder(store),
                             report));
             if (old != null && conflict.isPresent() && compatibility.hasKeysWithoutItsWindows(old, now)) {
-                report.unrestorable(name);
+                report.unusable(Kind.STATE, name);
             }
             boolean hasSameFormat = conflict.isEmpty()
                     || (old != null
@@ -399,7 +399,11 @@ public final class DeploymentCheck {
                                     .map(Partitioning::kind)
                                     .equals(Optional.of(store.role().kind())));
             RecordedSerdes read = serdes.check(
-                    store, ofRows, hasSameFormat && now.hasOwnChangelog() && existing.contains(now.topic()), report);
+                    store,
+                    ofRows,
+                    hasSameFormat && now.hasOwnChangelog() && existing.contains(now.topic()),
+                    fill.cleared().contains(name),
+                    report);
             after.put(name, new Builds(before).noteIn(readings.addTo(now.following(old, read), ofRows), name, fill));
             boolean returnsAsItWas =
                     old != null && old.isOrphaned() && !fill.targets().contains(name);

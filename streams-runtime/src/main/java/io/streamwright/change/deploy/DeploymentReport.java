@@ -85,9 +85,9 @@ public final class DeploymentReport {
         }
     }
 
-    /** Notes that an incompatible store cannot even be restored from its changelog. */
-    void unrestorable(String store) {
-        isNeverTolerated |= !accepts(Kind.STATE, store);
+    /** Notes that an incompatible store cannot even be restored from its changelog, or cleared for a rebuild. */
+    void unusable(Kind kind, String store) {
+        isNeverTolerated |= !accepts(kind, store);
     }
 
     void abandoned(String store, RowKind work, String reason) {

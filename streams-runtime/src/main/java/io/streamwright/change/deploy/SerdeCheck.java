@@ -106,20 +106,30 @@ final class SerdeCheck {
      *
      * @param before null if no earlier run has described the store
      * @param hasChangelog whether a changelog of its own exists, with rows of this kind of store
+     * @param isCleared whether a rebuild will read each of its rows, so that no lenient start could run it either
      */
     RecordedSerdes check(
-            DeclaredStore store, @Nullable StoreRecord before, boolean hasChangelog, DeploymentReport report) {
+            DeclaredStore store,
+            @Nullable StoreRecord before,
+            boolean hasChangelog,
+            boolean isCleared,
+            DeploymentReport report) {
         var place = new Place(
                 store.topic(),
                 store.role().data(),
                 store.spec().format() == DslStoreFormat.HEADERS,
                 before,
-                side -> isStrict
+                side -> (isCleared || (isStrict && side.wasReadable(Readings.in(before))))
                         && !acceptedChanges.has(side.kind(), store.spec().name()));
         // An edit may have converted only some of the rows in a savepoint.
         boolean isRestored = before != null && before.topicId().isEmpty();
         Sampled found = place.sample(hasChangelog, () -> place.readChangelog(isRestored));
         watchKeys(store, place, found);
+        if (isCleared) {
+            place.changesIn(found)
+                    .forEach(change ->
+                            report.unusable(change.kind(), store.spec().name()));
+        }
         return place.judge(found, "store", store.spec().name(), report);
     }
 
@@ -385,7 +395,13 @@ final class SerdeCheck {
         }
 
         private boolean isRefused(Sampled found) {
-            return findingsIn(found).stream().anyMatch(finding -> finding.isChange() && isNew(finding));
+            return !changesIn(found).isEmpty();
+        }
+
+        List<Finding> changesIn(Sampled found) {
+            return findingsIn(found).stream()
+                    .filter(finding -> finding.isChange() && isNew(finding))
+                    .toList();
         }
 
         /** Old rows keep an ignored field, which is reported only once. */

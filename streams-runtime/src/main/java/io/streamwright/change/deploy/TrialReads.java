@@ -88,6 +88,10 @@ final class TrialReads {
             return (isKey || !part.isEmpty() ? name() + " " : "") + "field " + field.path();
         }
 
+        boolean wasReadable(Set<String> facts) {
+            return wasPlain || facts.contains(fact(IS_READ));
+        }
+
         String fact(String text) {
             return idOf(name() + " " + text);
         }
@@ -106,10 +110,9 @@ final class TrialReads {
         return Maps.filterKeys(findings, fact -> !held.contains(fact));
     }
 
-    /** Reads the rows of one side. With {@code failureCounts}, it tries them in turn until one is read, or the failure has lasted. */
-    void read(Side<?> side, List<Stored> rows, boolean failureCounts) {
+    /** Reads the rows of one side. If a failure {@code counts}, it tries them in turn until one is read, or the failure has lasted. */
+    void read(Side<?> side, List<Stored> rows, boolean counts) {
         String readable = side.fact(IS_READ);
-        boolean counts = failureCounts && (side.wasPlain || former.contains(readable));
         boolean isWaiting = false;
         int badRows = 0;
         for (Deque<Stored> left = new ArrayDeque<>(rows); !left.isEmpty() && badRows < MAX_BAD_ROWS; ) {

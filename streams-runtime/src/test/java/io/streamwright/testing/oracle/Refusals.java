@@ -31,8 +31,9 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                     || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
-                || hasOtherSerde(finding, running, next)
-                || hasOtherSerde(finding, next, running)
+                || deployed.stream()
+                        .anyMatch(
+                                former -> hasOtherSerde(finding, former, next) || hasOtherSerde(finding, next, former))
                 || running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
                 || next.views().stream()
                         .anyMatch(view -> names(finding, view)
