@@ -37,4 +37,7 @@ interface Successor {
 
     /** Moves the model to the successor, which {@link Application#app} now stands for. */
     void tookOver(SwitchAttempts attempts);
+
+    /** Follows the savepoint from which it starts. */
+    default void saved() {}
 }

@@ -146,6 +146,7 @@ final class Switches implements AutoCloseable {
         if (fromSavepoint) {
             application.bystanders().awaitResult();
             Savepoint savepoint = commands.save(step.dice(), () -> () -> {}).savepoint();
+            shadow.saved();
             duringNoOutage(
                     app,
                     () -> shadow.app()

@@ -530,7 +530,7 @@ final class TableApplication implements Application {
         private final SimulatedApp side;
         private final Disturbances faults;
         private final Consumer<Version> rows;
-        private final Runnable notices;
+        private Runnable notices;
         private final List<Version> inherited;
         /** The version of its savepoint, and those that it has started since. */
         private final List<Version> own = new ArrayList<>();
@@ -545,6 +545,12 @@ final class TableApplication implements Application {
                 own.add(code);
             }
             stores.watch(side);
+        }
+
+        /** The original can warn of its state until then. */
+        @Override
+        public void saved() {
+            notices = judge.forShadow(true);
         }
 
         @Override
