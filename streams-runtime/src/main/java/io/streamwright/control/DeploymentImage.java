@@ -222,8 +222,13 @@ public final class DeploymentImage {
         SwitchSteps after(Entry entry) {
             return new SwitchSteps(
                     isLive || entry instanceof Entry.Live,
-                    retirement.isEmpty() && entry instanceof Entry.Retirement first ? Optional.of(first) : retirement,
+                    entry instanceof Entry.Retirement next && keepsSuccessor(next) ? Optional.of(next) : retirement,
                     entry instanceof Entry.Drain drain && drain.cut().isPresent() ? Optional.of(drain) : lastCut);
+        }
+
+        /** A repeated switch can change the tables to correct. */
+        private boolean keepsSuccessor(Entry.Retirement next) {
+            return retirement.stream().allMatch(first -> first.successor().equals(next.successor()));
         }
     }
 

@@ -10,7 +10,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Where an application's outputs ended at the cut of a savepoint that was taken while it ran. That orders its dead letters.
+ * Where an application's outputs ended at the cut of a savepoint that was taken while it ran. That orders its dead letters. It also has
+ * where the topics of its global tables ended before that, which tells a shadow whether they have changed.
  *
  * <p>Stored as {@code TOPIC TOPIC_ID OFFSET,OFFSET...} for each topic.
  *

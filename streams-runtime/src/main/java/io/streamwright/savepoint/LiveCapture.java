@@ -96,6 +96,7 @@ final class LiveCapture {
             Set<TopicPartition> deployment,
             Set<TopicPartition> outputs,
             Set<String> missingOutputs,
+            Map<TopicPartition, Long> globalEnds,
             Map<String, Uuid> ids,
             Map<String, Long> tombstoneRetentionsMs) {
 
@@ -142,6 +143,8 @@ final class LiveCapture {
         Set<String> written = Sets.union(
                 Sets.union(inventory.recorded().outputs(), inventory.recorded().routable()), configuredOutputs);
         Set<TopicPartition> outputs = application.partitionsOf(Sets.intersection(written, listed));
+        Set<TopicPartition> globals = application.partitionsOf(
+                Sets.intersection(Sets.difference(inventory.recorded().globals(), written), listed));
         Map<String, Long> retentionsMs = new HashMap<>();
         if (topics.tombstoneHorizons(changelogs).isEmpty()) {
             Inventory.topicsOf(changelogs)
@@ -155,6 +158,7 @@ final class LiveCapture {
                 application.partitionsOf(Sets.intersection(Set.of(inventory.deploymentTopic()), listed)),
                 outputs,
                 Set.copyOf(Sets.filter(written, topic -> check.presenceOf(topic) == Preflight.Presence.ABSENT)),
+                globals.isEmpty() ? Map.of() : topics.stableOffsets(globals),
                 topics.topicIds(Inventory.topicsOf(Sets.union(internal, outputs))),
                 retentionsMs);
     }
@@ -363,14 +367,16 @@ final class LiveCapture {
     }
 
     private OutputEnds outputEnds(Map<TopicPartition, Long> ends, Set<String> undecided) {
+        Map<TopicPartition, Long> known = new HashMap<>(layout.globalEnds());
+        known.putAll(Maps.filterKeys(ends, layout.outputs()::contains));
         return new OutputEnds(Maps.toMap(
-                Sets.union(Sets.difference(Inventory.topicsOf(layout.outputs()), undecided), layout.missingOutputs()),
+                Sets.union(Sets.difference(Inventory.topicsOf(known.keySet()), undecided), layout.missingOutputs()),
                 topic -> new OutputEnds.Topic(
                         Origin.textOf(layout.ids().getOrDefault(topic, Uuid.ZERO_UUID)),
-                        layout.outputs().stream()
+                        known.keySet().stream()
                                 .filter(output -> output.topic().equals(topic))
                                 .sorted(Comparator.comparingInt(TopicPartition::partition))
-                                .map(output -> requireNonNull(ends.get(output)))
+                                .map(output -> requireNonNull(known.get(output)))
                                 .toList())));
     }
 

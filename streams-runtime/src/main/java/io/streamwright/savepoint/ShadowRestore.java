@@ -133,7 +133,7 @@ final class ShadowRestore {
                                         output.offsets().get(number)))));
         ShadowRecord.createTopic(names, creation);
         writer.begin();
-        ShadowRecord.ofRestore(manifest.applicationId(), manifest.createdMs(), ends, movedInputs)
+        ShadowRecord.ofRestore(manifest.applicationId(), ends, movedInputs)
                 .appendTo(writer, names, Clock.system().nowMs());
         StoppedApplication.commit(writer);
     }

@@ -19,7 +19,6 @@ import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks before a switch unless the shadow's state is known to be whole: each store has had all records of its inputs, and all edits of the
@@ -43,14 +42,10 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),
                 "the shadow lacks the original's edits and erasures in ",
                 ". Start it from a new savepoint");
-        ask(
-                check,
-                changedGlobals(),
-                "the shadow may have computed its stores with other rows of the global tables on ",
-                ", which can have changed since the original processed the same records. Start it from a savepoint from after their last change");
+        askAboutGlobals(check);
     }
 
-    /** Asks about the input that the shadow has lost while it caught up. */
+    /** Asks about the input that the shadow has lost, and the global tables that have changed, while it caught up. */
     void askAtCut(Preflight check) {
         askAboutLosses(
                 check,
@@ -58,6 +53,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         .beginning()
                         .partialInputs()
                         .orElse(Set.of()));
+        askAboutGlobals(check);
     }
 
     private void askAboutLosses(Preflight check, Set<String> known) {
@@ -110,27 +106,27 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     }
 
     /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */
-    private Set<String> changedGlobals() {
+    private void askAboutGlobals(Preflight check) {
         Set<String> globals = own.topics()
                 .filter(any -> InputReaders.in(own.stores(), Map.of()).uses().containsValue(InputUse.RECORDS))
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
-        if (globals.isEmpty() || !record.beginning().hasState()) {
-            return globals;
-        }
-        return record.beginning()
-                .savedMs()
-                .map(savedMs -> writtenSince(savedMs, globals))
-                .orElse(Set.of());
+        ask(
+                check,
+                Set.copyOf(Sets.filter(globals, topic -> !isAsSaved(topic))),
+                "the shadow may have computed its stores with other rows of the global tables on ",
+                " than the original. Start it from a savepoint of the running original, taken after their last change");
     }
 
-    private Set<String> writtenSince(long timeMs, Set<String> topics) {
-        Set<TopicPartition> partitions = shadow.application.partitionsOf(topics);
-        Map<TopicPartition, Long> ends = shadow.topics().stableOffsets(partitions);
-        return Inventory.topicsOf(Maps.filterEntries(
-                        shadow.topics().offsetsAt(partitions, timeMs),
-                        first -> first.getValue() < ends.getOrDefault(first.getKey(), 0L))
-                .keySet());
+    private boolean isAsSaved(String topic) {
+        ShadowRecord.Beginning beginning = record.beginning();
+        return beginning.exactOutputs().contains(topic)
+                && beginning
+                        .endOffsets()
+                        .entrySet()
+                        .containsAll(shadow.topics()
+                                .stableOffsets(shadow.application.partitionsOf(Set.of(topic)))
+                                .entrySet());
     }
 
     /** If an earlier release has started the shadow, only the original's stores can have been in its savepoint. */

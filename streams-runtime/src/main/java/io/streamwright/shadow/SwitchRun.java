@@ -1,5 +1,6 @@
 package io.streamwright.shadow;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -84,16 +85,8 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                                 + " was retired for an earlier application " + shadow.id() + ", whose history is lost"))
                 : cutOrGiveUp(check);
         try {
-            if (!isDecided) {
-                original.instances.commit(List.of(new Entry.Retirement(shadow.id(), options.tables())));
-                options.progress().accept("application " + original.id() + " is retired");
-            }
             if (!own.isLive()) {
-                goLive(Sets.union(
-                        options.tables(),
-                        earlier.filter(any -> !options.accepted().contains(TableCheck.UNCORRECTED))
-                                .map(Entry.Retirement::correctedTables)
-                                .orElse(Set.of())));
+                goLive(retire(earlier));
             }
             // Tasks that open later are live anyway, and a shadow that cannot start must get out of its cut to be
             // repaired.
@@ -111,11 +104,36 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         return true;
     }
 
-    /** Checks the corrections that the run which retired the original did not have, and returns warnings. */
+    /** Retires the original, unless that is recorded with the same corrections, and returns the tables to correct. */
+    private Set<String> retire(Optional<Entry.Retirement> earlier) {
+        var retirement = new Entry.Retirement(
+                shadow.id(),
+                Sets.union(
+                        options.tables(),
+                        earlier.filter(any -> !options.accepted().contains(TableCheck.UNCORRECTED))
+                                .map(Entry.Retirement::correctedTables)
+                                .orElse(Set.of())));
+        if (!earlier.equals(Optional.of(retirement))) {
+            original.instances.commit(List.of(retirement));
+        }
+        if (earlier.isEmpty()) {
+            options.progress().accept("application " + original.id() + " is retired");
+        }
+        return retirement.correctedTables();
+    }
+
+    /** Checks the corrections that earlier runs did not have, and returns warnings. */
     private List<String> checkAddedTables(SwitchCheck check, Optional<Entry.Retirement> earlier, DeploymentImage own) {
-        return earlier.filter(any -> !own.isLive())
-                .map(decided -> check.beforeCorrecting(Sets.difference(options.tables(), decided.correctedTables())))
-                .orElse(List.of());
+        Set<String> added = earlier.map(decided -> Sets.difference(options.tables(), decided.correctedTables())
+                        .immutableCopy())
+                .orElse(ImmutableSet.of());
+        if (own.isLive()) {
+            return added.stream()
+                    .map(table ->
+                            "WARNING: " + TableOutput.warning(table, "an earlier run has let the shadow write it"))
+                    .toList();
+        }
+        return added.isEmpty() ? List.of() : check.beforeCorrecting(added);
     }
 
     boolean cancel() {

@@ -192,6 +192,31 @@ final class SwitchTest {
     }
 
     @Test
+    void globalTableChangesDuringTheSwitchOfARestoredSum_asks() {
+        Topology sums = topology(builder -> builder.<String, String>stream("in")
+                .leftJoin(builder.<String, String>globalTable("mid"), (key, value) -> key, (value, row) -> value + row)
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .to("out"));
+        harness.write("mid", "a", "x");
+        harness.write("in", "a", "1");
+        start(sums);
+        awaitValues("out", "1x");
+        Savepoint saved = Savepoints.of(harness.settings()).create(directory.resolve("saved"));
+        Savepoints.of(harness.settings(SHADOW)).restore(saved, RestoreOptions.defaults());
+        start(sums, SHADOW);
+        assertThat(tool().plan()).contains("retire app");
+        ShadowSwitch overtaken = tool().withProgress(line -> {
+            if (line.startsWith("draining")) {
+                harness.write("mid", "a", "y");
+            }
+        });
+
+        assertThatThrownBy(() -> overtaken.run(AppHarness.LONG)).hasMessageContaining("global tables on [mid]");
+    }
+
+    @Test
     void successorOfARescaledApplicationHasNoState_itsShadowStillKnowsOfTheRescale() throws InterruptedException {
         Topology copy = topology(builder -> builder.stream("in").to("out"));
         harness.write("in", "a", "1", "b", "2", "c", "3", "d", "4", "e", "5");

@@ -8,7 +8,9 @@ import com.google.common.base.Preconditions;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.correct.CorrectionFeed;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.Grouped;
@@ -472,9 +474,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
     void correctionIsAddedToAnInterruptedSwitch_asksItsQuestions() {
         startOriginal(sums(in -> in), 1);
         startShadow(sums(in -> in));
-        assertThatThrownBy(
-                        () -> run(tool().withProgress(line -> Preconditions.checkState(!line.endsWith("is retired")))))
-                .hasMessageContaining("unfinished");
+        interrupt(tool(), "is retired");
         Map<Object, Object> settings = new HashMap<>(shadow.settingsOfTools());
         settings.put(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "output:out");
         ShadowSwitch repeated = tool(settings).correcting(Set.of("out"));
@@ -486,6 +486,39 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
+    void addedCorrectionIsInterruptedToo_nextRunFinishesIt() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in.mapValues(value -> 2 * value)));
+        interrupt(tool(), "is retired");
+        interrupt(tool().correcting(Set.of("out")), "and its copy");
+
+        run(tool());
+
+        assertThat(values("out")).containsExactly(1L, 2L);
+    }
+
+    private void interrupt(ShadowSwitch tool, String lastWords) {
+        assertThatThrownBy(() -> run(tool.withProgress(line -> Preconditions.checkState(!line.endsWith(lastWords)))))
+                .hasMessageContaining("unfinished");
+    }
+
+    @Test
+    void correctionIsAddedOnceTheShadowWritesTheOutput_warnsThatItIsTooLate() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        var image = new DeploymentTopic(shadow.cluster().connect("reader"), "next");
+        var failing = new CommandTime(shadow.cluster().timeline(), waitMs -> {
+            Preconditions.checkState(!image.read().isLive());
+            shadow.runFor(waitMs);
+        });
+        assertThatThrownBy(() -> tool().run(Duration.ofMinutes(1), failing)).hasMessageContaining("unfinished");
+
+        run(tool().correcting(Set.of("out")));
+
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+    }
+
+    @Test
     void sumOfAGlobalJoinIsComputedAgain_asks() {
         startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
         startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
@@ -494,14 +527,10 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
-    void sumOfAGlobalJoinIsRestored_asksOnceTheGlobalTableHasChanged() {
+    void sumOfAGlobalJoinIsRestoredWithoutTheEndsOfTheTable_asks() {
         startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
-        original.write(List.of(new ProducerRecord<>("other", null, 0L, "a", 1L)));
         restore(save());
         startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
-        assertThat(tool().plan()).contains("retire app");
-
-        original.write(List.of(new ProducerRecord<>("other", null, System.currentTimeMillis(), "a", 2L)));
 
         assertAsks("partial-state", "global tables on [other]");
     }

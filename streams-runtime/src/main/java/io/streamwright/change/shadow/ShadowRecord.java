@@ -91,8 +91,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         Boolean.parseBoolean(fields.get("has.state")),
                         list.apply("exact"),
                         ends,
-                        Optional.of("partial").filter(fields::containsKey).map(list),
-                        Optional.ofNullable(fields.get("saved.ms")).map(Long::valueOf)),
+                        Optional.of("partial").filter(fields::containsKey).map(list)),
                 list.apply("reads"),
                 list.apply("read.before"));
     }
@@ -100,11 +99,11 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     /**
      * Returns the record that a restore leaves for the next start.
      *
-     * @param endOffsets those that the original's outputs had at the savepoint
+     * @param endOffsets those that the original's outputs and global topics had at the savepoint
      * @param movedInputs those that do not continue at their saved offsets
      */
     public static ShadowRecord ofRestore(
-            String savedId, long savedMs, Map<TopicPartition, Long> endOffsets, Set<String> movedInputs) {
+            String savedId, Map<TopicPartition, Long> endOffsets, Set<String> movedInputs) {
         return new ShadowRecord(
                 savedId,
                 new Beginning(
@@ -113,8 +112,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         true,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
                         endOffsets,
-                        Optional.of(Set.copyOf(movedInputs)),
-                        Optional.of(savedMs)),
+                        Optional.of(Set.copyOf(movedInputs))),
                 Set.of(),
                 Set.of());
     }
@@ -150,8 +148,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                 + beginning
                         .partialInputs
                         .map(topics -> "\npartial=" + String.join(",", topics))
-                        .orElse("")
-                + beginning.savedMs.map(timeMs -> "\nsaved.ms=" + timeMs).orElse("");
+                        .orElse("");
         writer.append(
                 new TopicPartition(names.mark(), 0),
                 nowMs,
@@ -166,10 +163,9 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param rewind identifies that reset or restore; empty if there was none
      * @param skipsInput whether it began behind the first input records, whose results only the original has
      * @param hasState whether it began with a savepoint
-     * @param exactOutputs those whose ends are from the original's savepoint
+     * @param exactOutputs the outputs and global topics whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
      * @param partialInputs those that may have lacked records for its stores then or since; empty in the records of earlier releases
-     * @param savedMs when the original's savepoint was taken, if that is known
      */
     public record Beginning(
             String rewind,
@@ -177,8 +173,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
             boolean hasState,
             Set<String> exactOutputs,
             Map<TopicPartition, Long> endOffsets,
-            Optional<Set<String>> partialInputs,
-            Optional<Long> savedMs) {
+            Optional<Set<String>> partialInputs) {
         public Beginning {
             exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);
@@ -193,8 +188,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                             hasState,
                             exactOutputs,
                             endOffsets,
-                            Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))),
-                            savedMs);
+                            Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))));
         }
 
         /** Returns the offset of an output from which the shadow must have each result too. */

@@ -284,8 +284,7 @@ public final class ShadowStart {
                 areOfTasks(offsets),
                 restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
-                Optional.of(Sets.union(partialInputs(layout, offsets), unknown)),
-                restored.flatMap(ShadowRecord.Beginning::savedMs));
+                Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));
     }
 
     /** By the time of a switch, the inputs no longer show what the shadow has found in them. A restore has checked its rows. */

@@ -485,9 +485,9 @@ final class StreamApplication implements Application {
             };
         }
 
-        /** The rows that the model joins never change. */
+        /** Other rows change than those that the model joins. */
         private boolean rereadsGlobals() {
-            return !isFromSavepoint && generated.globals().isPresent();
+            return generated.globals().isPresent();
         }
 
         /** In some seeds, the last windows close around the cut. */
