@@ -51,11 +51,17 @@ final class TimeAlignment {
                 pairs.stream().collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
             // A window that emits every update must close with the suppression behind it, which would emit it again.
-            boolean isFollowed = byDepth.tailMap(level.getKey(), false).values().stream()
+            List<Pair> following = byDepth.tailMap(level.getKey(), false).values().stream()
                     .flatMap(List::stream)
-                    .anyMatch(Pair::emitsByTime);
+                    .filter(Pair::emitsByTime)
+                    .toList();
+            if (following.stream().anyMatch(Pair::leadsWithoutTimestamp)) {
+                level.getValue().stream()
+                        .filter(pair -> !pair.hasLikeTimestamps())
+                        .forEach(pair -> unmatched.add(pair.shadowStore));
+            }
             level.getValue().stream()
-                    .filter(pair -> isFollowed || pair.emitsByTime())
+                    .filter(pair -> !following.isEmpty() || pair.emitsByTime())
                     .forEach(this::align);
             if (!forOriginal.isEmpty() || !forShadow.isEmpty()) {
                 return;
@@ -103,9 +109,8 @@ final class TimeAlignment {
                 raise(forOriginal.row(partition), pair.originalStore, one, other);
                 raise(forShadow.row(partition), pair.shadowStore, other, one);
             });
-        } else if (pair.emitsByTime() || pair.shadow.isEmpty() || !pair.hasLikeTimestamps()) {
-            // A suppression shows any other difference of its window itself. If it was empty at its start, it knows no
-            // timestamps.
+        } else if (pair.emitsByTime() || pair.shadow.isEmpty()) {
+            // A suppression shows any other difference of its window itself.
             unmatched.add(pair.shadowStore);
         }
     }
@@ -148,6 +153,17 @@ final class TimeAlignment {
             return original.keySet().equals(shadow.keySet())
                     && all().mapToInt(OperatorTime::rule).distinct().count() == 1
                     && hasLikeTimestamps();
+        }
+
+        /** A suppression that was empty at its start knows no timestamp, so only the operators before it can show other ones. */
+        boolean leadsWithoutTimestamp() {
+            return isComparable()
+                    && (leadsWithoutTimestamp(original, shadow) || leadsWithoutTimestamp(shadow, original));
+        }
+
+        private static boolean leadsWithoutTimestamp(Map<Integer, OperatorTime> own, Map<Integer, OperatorTime> other) {
+            return highest(own, OperatorTime::newestMs) < 0
+                    && highest(own, OperatorTime::timeMs) > highest(other, OperatorTime::timeMs);
         }
 
         boolean hasLikeTimestamps() {

@@ -27,6 +27,13 @@ final class TimeAlignmentTest {
         assertThat(alignment.unmatched).containsExactly("window");
     }
 
+    @Test
+    void bothSuppressionsKnowTheirTimestamps_anEarlierOperatorMayDiffer() {
+        var alignment = new TimeAlignment(side(1_030, 1_009, 1_000), side(1_024, 1_009, 1_000));
+
+        assertThat(alignment.unmatched).isEmpty();
+    }
+
     private static ReportedTimes side(long windowMs, long bufferMs, long newestOfBufferMs) {
         Map<String, StoreRecord> stores =
                 Map.of("window", StoreRecord.ofNewStore("window"), "buffer", StoreRecord.ofNewStore("buffer"));
