@@ -31,6 +31,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                     || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
+                || followsRenamedTable(finding, running)
                 || deployed.stream()
                         .anyMatch(
                                 former -> hasOtherSerde(finding, former, next) || hasOtherSerde(finding, next, former))
@@ -48,6 +49,16 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                         .anyMatch(view -> names(finding, view)
                                 && next.dependsOn(
                                         view, base -> base.operator().readsStream() && base.hasGeneratedStore()));
+    }
+
+    /** A source table starts empty under another name too. */
+    private boolean followsRenamedTable(String finding, Version running) {
+        Predicate<View> isRenamed = base -> base.operator().readsTopic()
+                && running.find(base.name())
+                        .filter(old -> old.renames() != base.renames())
+                        .isPresent();
+        return finding.contains("a renamed store before it")
+                && next.views().stream().anyMatch(view -> names(finding, view) && next.dependsOn(view, isRenamed));
     }
 
     /** A generated name can pass between a count and a sum, whose serdes differ. A rebuild has to read the rows that it clears. */
