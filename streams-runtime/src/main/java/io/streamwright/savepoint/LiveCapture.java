@@ -22,6 +22,7 @@ import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Causes;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -142,7 +143,9 @@ final class LiveCapture {
         Set<TopicPartition> internal = Sets.union(changelogs, repartitions);
         Set<String> written = Sets.union(
                 Sets.union(inventory.recorded().outputs(), inventory.recorded().routable()), configuredOutputs);
-        Set<TopicPartition> outputs = application.partitionsOf(Sets.intersection(written, listed));
+        // The dead letters from a successor's time as a shadow stay in its copies.
+        Set<String> copies = Sets.filter(listed, new ShadowTopics(application.id())::isCopy);
+        Set<TopicPartition> outputs = application.partitionsOf(Sets.union(Sets.intersection(written, listed), copies));
         Set<TopicPartition> globals = application.partitionsOf(
                 Sets.intersection(Sets.difference(inventory.recorded().globals(), written), listed));
         Map<String, Long> retentionsMs = new HashMap<>();
