@@ -19,6 +19,7 @@ import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks before a switch unless the shadow's state is known to be whole: each store has had all records of its inputs, and all edits of the
@@ -32,6 +33,11 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     void ask(Preflight check) {
         askAboutLosses(check, partialInputs());
+        ask(
+                check,
+                inputsThatHideLosses(),
+                "compaction may have removed records of ",
+                " before the shadow read them, since such gaps look like the markers of transactions. Grant DESCRIBE_CONFIGS on a topic that is not compacted, or check the shadow with compare");
         ask(
                 check,
                 Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
@@ -105,6 +111,20 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         || OwnTopics.isRepartition(shadow.id(), topic));
     }
 
+    private Set<String> inputsThatHideLosses() {
+        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        Set<TopicPartition> ofStreams = shadow.application.partitionsOf(Sets.filter(
+                record.inputs(),
+                topic -> !readers.storesOn(topic, InputUse.RECORDS).isEmpty()));
+        return RetainedInput.from(
+                        shadow.application.log(),
+                        ofStreams.isEmpty() ? Map.of() : shadow.topics().startOffsets(ofStreams))
+                .stream()
+                .filter(RetainedInput::mayLackRecordsAmongMarkers)
+                .map(input -> input.partition().topic())
+                .collect(Collectors.toSet());
+    }
+
     /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */
     private void askAboutGlobals(Preflight check) {
         Set<String> globals = own.topics()
@@ -114,8 +134,8 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         ask(
                 check,
                 Set.copyOf(Sets.filter(globals, topic -> !isAsSaved(topic))),
-                "the shadow may have computed its stores with other rows of the global tables on ",
-                " than the original. Start it from a savepoint of the running original, taken after their last change");
+                "the global tables on ",
+                " may have changed since the original read the same input, so the shadow may have joined other rows into its stores. Start it from a savepoint of the running original, taken after their last change");
     }
 
     private boolean isAsSaved(String topic) {

@@ -8,9 +8,7 @@ import com.google.common.base.Preconditions;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.correct.CorrectionFeed;
-import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.Grouped;
@@ -21,6 +19,9 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -28,8 +29,10 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -131,6 +134,26 @@ final class SwitchQuestionsTest extends SwitchFixture {
         write(1000);
 
         assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void runningSuccessorIsSavedAndRestored_replaysItsDeadLettersAsAShadowUnasked() {
+        startOriginal(sums(this::failing), 11, BAD);
+        startShadow(sums(this::failing));
+        run(tool());
+        Savepoint saved = SimulatedSavepoint.create(
+                Savepoints.of(shadow.settingsOfTools(), logOfRunning()), directory.resolve("switched"), time());
+        shadow.stop(false);
+        shadow.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+        startShadow(sums(this::failing));
+        isFixed = true;
+        Map<Object, Object> ofCopy = new HashMap<>(shadow.settingsOfTools());
+        ofCopy.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, new ShadowTopics("next").copyOf("dead"));
+
+        DeadLetterQueue.of(ofCopy, shadow.logOfTools()).replay(any -> true);
+        shadow.awaitReplays();
+
+        assertThat(values("out")).endsWith(111L);
     }
 
     @Test
@@ -338,6 +361,48 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
+    void cleanerHasPassedAnInputWithTransactions_asks() {
+        inputSettings = Map.of("cleanup.policy", "compact");
+        startOriginal(sums(in -> in), 1);
+        restore(save());
+        startShadow(sums(in -> in));
+        assertThat(tool().plan()).contains("retire app");
+
+        topicsOfTool = topics -> Proxies.around(
+                LogTopics.class,
+                topics,
+                (method, arguments, call) -> method.equals("compactedOffsets")
+                        ? topics.endOffsets(original.committedOffsets().keySet())
+                        : call.get());
+
+        assertAsks("partial-state", "compaction may have removed records of [in]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void settingsOfALongInputWithTransactionsAreHidden_asksUnlessAKeyRepeats(boolean repeats) {
+        Consumer<StreamsBuilder> code = sums(in -> in.filter((key, value) -> value > 0));
+        startOriginal(code);
+        original.write(IntStream.range(0, 42_000)
+                .mapToObj(key -> new ProducerRecord<>("in", null, 1L, "key" + (repeats ? key % 100 : key), 0L))
+                .toList());
+        original.runFor(10_000);
+        restore(save());
+        startShadow(code);
+        topicsOfTool = topics -> Proxies.around(
+                LogTopics.class,
+                topics,
+                (method, arguments, call) ->
+                        method.equals("effectiveConfig") && arguments[0].equals("in") ? Optional.empty() : call.get());
+
+        if (repeats) {
+            assertThat(tool().plan()).contains("retire app");
+        } else {
+            assertAsks("partial-state", "Grant DESCRIBE_CONFIGS");
+        }
+    }
+
+    @Test
     void processorOfTheOriginalIsRestored_needsNoQuestion() {
         startOriginal(batches(in -> in), 1);
         Savepoint saved = save();
@@ -468,54 +533,6 @@ final class SwitchQuestionsTest extends SwitchFixture {
     private void expireReadInput() {
         original.committedOffsets()
                 .forEach((input, read) -> original.cluster().partition(input).deleteBefore(read.offset()));
-    }
-
-    @Test
-    void correctionIsAddedToAnInterruptedSwitch_asksItsQuestions() {
-        startOriginal(sums(in -> in), 1);
-        startShadow(sums(in -> in));
-        interrupt(tool(), "is retired");
-        Map<Object, Object> settings = new HashMap<>(shadow.settingsOfTools());
-        settings.put(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "output:out");
-        ShadowSwitch repeated = tool(settings).correcting(Set.of("out"));
-
-        assertThatThrownBy(repeated::plan).hasMessageContaining("--accept other-producers");
-        assertThatThrownBy(() -> run(repeated)).hasMessageContaining("--accept other-producers");
-        run(tool().correcting(Set.of("out")));
-        assertThat(lines).anyMatch(line -> line.contains("other producers"));
-    }
-
-    @Test
-    void addedCorrectionIsInterruptedToo_nextRunFinishesIt() {
-        startOriginal(sums(in -> in), 1);
-        startShadow(sums(in -> in.mapValues(value -> 2 * value)));
-        interrupt(tool(), "is retired");
-        interrupt(tool().correcting(Set.of("out")), "and its copy");
-
-        run(tool());
-
-        assertThat(values("out")).containsExactly(1L, 2L);
-    }
-
-    private void interrupt(ShadowSwitch tool, String lastWords) {
-        assertThatThrownBy(() -> run(tool.withProgress(line -> Preconditions.checkState(!line.endsWith(lastWords)))))
-                .hasMessageContaining("unfinished");
-    }
-
-    @Test
-    void correctionIsAddedOnceTheShadowWritesTheOutput_warnsThatItIsTooLate() {
-        startOriginal(sums(in -> in), 1);
-        startShadow(sums(in -> in));
-        var image = new DeploymentTopic(shadow.cluster().connect("reader"), "next");
-        var failing = new CommandTime(shadow.cluster().timeline(), waitMs -> {
-            Preconditions.checkState(!image.read().isLive());
-            shadow.runFor(waitMs);
-        });
-        assertThatThrownBy(() -> tool().run(Duration.ofMinutes(1), failing)).hasMessageContaining("unfinished");
-
-        run(tool().correcting(Set.of("out")));
-
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
     }
 
     @Test

@@ -216,6 +216,19 @@ public final class RetainedInput {
                 : Optional.empty();
     }
 
+    /**
+     * Returns whether compaction may have removed records among markers. A task cannot always tell: it takes its gaps for markers while
+     * it is live, and its search is bounded if the settings are hidden.
+     */
+    public boolean mayLackRecordsAmongMarkers() {
+        return offset < endOffset
+                && mayBeCompacted()
+                && hasTransactions()
+                && reportedCleanOffset()
+                        .map(clean -> clean > offset)
+                        .orElseGet(() -> cleanOffset() > offset + SAMPLE_OFFSETS || hasRemovedOffsets());
+    }
+
     /** Returns what a task has probably missed that found no record at the offset. */
     List<InputLoss> lossesAtGap(OffsetGap gap, InputReaders readers, boolean isTable, State state) {
         List<InputLoss> losses = new ArrayList<>();
