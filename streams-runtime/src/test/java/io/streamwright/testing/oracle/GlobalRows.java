@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.kstream.GlobalKTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
@@ -108,6 +109,14 @@ final class GlobalRows {
             Workload.Input update = live.get(index);
             app.at(endMs * (index + 1) / live.size(), () -> app.write(List.of(update.toRecord())));
         }
+    }
+
+    /** Returns how many offsets the topic has; 0 if it does not exist. */
+    static long sizeIn(SimulatedApp app) {
+        return app.cluster().partitions().stream()
+                .filter(partition -> partition.name().topic().equals(TOPIC))
+                .mapToLong(Partition::endOffset)
+                .sum();
     }
 
     /** Compares the store of each instance with the topic, once the run has settled. */

@@ -399,6 +399,8 @@ final class StreamApplication implements Application {
         private final SimulatedApp side;
         private final Disturbances faults;
         private final boolean isFromSavepoint;
+        /** The size of the global table's topic before the savepoint. */
+        private final long earlierGlobals = GlobalRows.sizeIn(app);
         /** Those of its savepoint, and of each version that it has started since. */
         private final List<Map<Integer, Integer>> shifts = new ArrayList<>();
 
@@ -467,7 +469,7 @@ final class StreamApplication implements Application {
             return switch (question) {
                 case "wall-clock" -> generated.dependsOnTiming();
                 case "other-windows" -> !hasSameCode();
-                case "partial-state" -> Set.copyOf(shifts).size() > 1 || rereadsGlobals();
+                case "partial-state" -> Set.copyOf(shifts).size() > 1;
                 // The ids of schemas give a held record other bytes on each side.
                 case "dead-letters" ->
                     (isFromSavepoint || choices.has(Feature.SCHEMA_IDS))
@@ -480,14 +482,14 @@ final class StreamApplication implements Application {
         public boolean tolerates(String question) {
             return switch (question) {
                 case "dead-letters" -> !judge.hasEverReplayed();
-                case "partial-state" -> rereadsGlobals() && Set.copyOf(shifts).size() == 1;
-                default -> !question.equals("other-windows");
+                case "partial-state", "other-windows" -> false;
+                default -> true;
             };
         }
 
-        /** Other rows change than those that the model joins. */
-        private boolean rereadsGlobals() {
-            return generated.globals().isPresent();
+        @Override
+        public boolean mayHaveOtherGlobalRows() {
+            return generated.globals().isPresent() && (!isFromSavepoint || GlobalRows.sizeIn(app) > earlierGlobals);
         }
 
         /** In some seeds, the last windows close around the cut. */

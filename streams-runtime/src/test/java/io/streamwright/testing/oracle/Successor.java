@@ -30,6 +30,11 @@ interface Successor {
     /** Returns whether the code of the two versions, or their input, gives a reason for a question. */
     boolean explains(String question);
 
+    /** Returns whether the shadow can have read an input at another state of a global table than the original. */
+    default boolean mayHaveOtherGlobalRows() {
+        return false;
+    }
+
     /** Returns whether the model can still judge the results if the user accepts a question. */
     boolean tolerates(String question);
 

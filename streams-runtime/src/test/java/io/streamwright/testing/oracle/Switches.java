@@ -275,6 +275,9 @@ final class Switches implements AutoCloseable {
                 audit,
                 corrected,
                 (question, finding) -> {
+                    if (finding.startsWith("the global tables") && shadow.mayHaveOtherGlobalRows()) {
+                        return true; // other rows change than those that the model joins
+                    }
                     requireReason(question, finding);
                     return accepts.test(question);
                 },
