@@ -146,8 +146,8 @@ final class TrialReads {
                             false);
                     return;
                 } else {
-                    String remedy = ", which the last deployment could. Keep the former serde, or convert them in a"
-                            + " savepoint. If a service is down instead, start again later, or classify its exception";
+                    String remedy = ". Keep the former serde, convert them in a savepoint, or give the store a new"
+                            + " name to drop them. If a service is down instead, start again later, or classify its exception";
                     add(side, readable, "its serde cannot read" + problem + (counts ? remedy : ""), counts);
                     return;
                 }
