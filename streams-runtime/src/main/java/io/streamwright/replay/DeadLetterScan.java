@@ -18,6 +18,7 @@ import io.streamwright.change.replay.LaterRecords;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.control.DeploymentImage.Role;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
@@ -60,6 +61,8 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to one thread.
  */
 final class DeadLetterScan {
+    private static final Set<Role> SHADOW_ROLES = Set.of(Role.SHADOW, Role.TAKEN_OVER);
+
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterScan.class);
 
     /** The size of the rows for which their topics are searched together. */
@@ -145,7 +148,7 @@ final class DeadLetterScan {
 
         Set<String> otherApplications = new HashSet<>();
         read(deadLetter -> {
-            if (isOfOther(deadLetter)) {
+            if (isOfOther(deadLetter) && !deadLetter.application().isEmpty()) {
                 otherApplications.add(deadLetter.application());
             }
         });
@@ -344,8 +347,11 @@ final class DeadLetterScan {
                 .orElse(Status.WAITING);
     }
 
+    /** An application that began as a shadow has named all its dead letters. Any others are its original's, which may have replayed them. */
     private boolean isOfOther(DeadLetter deadLetter) {
-        return !deadLetter.application().isEmpty() && !deadLetter.application().equals(application.id());
+        return deadLetter.application().isEmpty()
+                ? SHADOW_ROLES.contains(history.image().role())
+                : !deadLetter.application().equals(application.id());
     }
 
     private boolean wasResetByAnotherTool(Origin origin) {

@@ -27,6 +27,8 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
@@ -105,6 +107,11 @@ abstract class SwitchFixture {
         Savepoint saved = original.savepoints().create(directory.resolve("saved"));
         original.deploy(original.blueprint());
         return saved;
+    }
+
+    Savepoint saveRunning(SimulatedApp side) {
+        return SimulatedSavepoint.create(
+                Savepoints.of(side.settingsOfTools(), logOfRunning()), directory.resolve("running"), time());
     }
 
     void restore(Savepoint saved) {
