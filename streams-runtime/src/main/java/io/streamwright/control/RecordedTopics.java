@@ -37,7 +37,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Stored as lines of {@code name=value}. Settings are encoded as the query of a URL.
  *
  * @param internal the settings with which the application creates each internal topic; none if they are unknown
- * @param routable the inputs to which the application may write through a topic name extractor, if it has several
+ * @param routable the inputs to which the application may write through a topic name extractor, if it has several. A shadow has their copies here
  * @param globals the topics of its global stores
  * @param common its {@code topic.} settings, without the prefix
  * @param isComplete false if the list was derived from what Kafka Streams or an earlier release has left
@@ -76,7 +76,11 @@ public record RecordedTopics(
                 Sets.union(
                         Sets.difference(ShadowTopics.writtenFor(topology, config), internal.keySet()),
                         outputsIn(config)),
-                choosesTopics && inputs.size() > 1 && ShadowTopics.of(config).isEmpty() ? inputs : Set.of(),
+                choosesTopics && inputs.size() > 1
+                        ? inputs.stream()
+                                .map(input -> ShadowTopics.writtenFor(input, config))
+                                .collect(Collectors.toSet())
+                        : Set.of(),
                 layout.globalInputs().keySet().stream()
                         .map(TopicPartition::topic)
                         .collect(Collectors.toSet()),
@@ -164,7 +168,7 @@ public record RecordedTopics(
                 internal,
                 inputs,
                 Sets.union(real, readCopies(names)),
-                routable,
+                routable.stream().map(names::declaredName).collect(Collectors.toSet()),
                 globals,
                 common,
                 isComplete,

@@ -160,7 +160,8 @@ public final class DrainRun {
     }
 
     private void warnOfChosenTopics() {
-        Set<String> possible = Sets.difference(recorded.routable(), recorded.outputs());
+        Set<String> possible =
+                Sets.difference(Sets.intersection(recorded.routable(), recorded.inputs()), recorded.outputs());
         if (!possible.isEmpty() && cut.isEmpty()) {
             progress.accept(
                     "WARNING: the application chooses topics for each record. What it has written to its inputs "
