@@ -125,10 +125,11 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .collect(Collectors.toSet());
     }
 
-    /** Any operator on a stream can read a global table, and finds its present rows however old the record is. */
+    /** Any operator on a stream can read a global table, also behind {@code toStream}. It finds the present rows however old the record is. */
     private void askAboutGlobals(Preflight check) {
         Set<String> globals = own.topics()
-                .filter(any -> InputReaders.in(own.stores(), Map.of()).uses().containsValue(InputUse.RECORDS))
+                .filter(any -> InputReaders.in(own.stores(), Map.of()).uses().values().stream()
+                        .anyMatch(use -> use != InputUse.ROWS))
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
         ask(

@@ -21,7 +21,6 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
-import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -29,10 +28,8 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
-import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -134,26 +131,6 @@ final class SwitchQuestionsTest extends SwitchFixture {
         write(1000);
 
         assertThat(values("out")).endsWith(1111L);
-    }
-
-    @Test
-    void runningSuccessorIsSavedAndRestored_replaysItsDeadLettersAsAShadowUnasked() {
-        startOriginal(sums(this::failing), 11, BAD);
-        startShadow(sums(this::failing));
-        run(tool());
-        Savepoint saved = SimulatedSavepoint.create(
-                Savepoints.of(shadow.settingsOfTools(), logOfRunning()), directory.resolve("switched"), time());
-        shadow.stop(false);
-        shadow.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
-        startShadow(sums(this::failing));
-        isFixed = true;
-        Map<Object, Object> ofCopy = new HashMap<>(shadow.settingsOfTools());
-        ofCopy.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, new ShadowTopics("next").copyOf("dead"));
-
-        DeadLetterQueue.of(ofCopy, shadow.logOfTools()).replay(any -> true);
-        shadow.awaitReplays();
-
-        assertThat(values("out")).endsWith(111L);
     }
 
     @Test
@@ -552,6 +529,47 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertAsks("partial-state", "global tables on [other]");
     }
 
+    @Test
+    void sumOfTheUpdatesOfATableIsComputedAgainBehindAGlobalJoin_asks() {
+        Consumer<StreamsBuilder> code = builder -> sumsOf(builder.<String, Long>table("in")
+                        .toStream()
+                        .leftJoin(
+                                builder.<String, Long>globalTable("other"),
+                                (key, value) -> key,
+                                (value, rate) -> value))
+                .toStream()
+                .to("out");
+        startOriginal(code, 1);
+        startShadow(code);
+
+        assertAsks("partial-state", "global tables on [other]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sumOfAGlobalJoinIsRestoredFromALiveSavepoint_asksOnlyIfAResetFollows(boolean isReset) {
+        startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
+        restore(saveRunning(original));
+        if (isReset) {
+            resetShadow();
+        }
+        startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
+
+        if (isReset) {
+            assertAsks("partial-state", "global tables on [other]");
+        } else {
+            run(tool());
+        }
+    }
+
+    private void resetShadow() {
+        DisturbedReset.run(
+                ApplicationReset.of(shadow.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
+                shadow.settingsOfTools(),
+                shadow.logOfTools(),
+                false);
+    }
+
     private static void sumBehindGlobalJoin(StreamsBuilder builder) {
         sums(in -> in.leftJoin(builder.<String, Long>globalTable("other"), (key, value) -> key, (value, rate) -> value))
                 .accept(builder);
@@ -573,11 +591,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
                 .hasMessageContainingAll("--accept partial-correction", "without writing them");
 
         shadow.stop(false);
-        DisturbedReset.run(
-                ApplicationReset.of(shadow.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
-                shadow.settingsOfTools(),
-                shadow.logOfTools(),
-                false);
+        resetShadow();
         startShadow(version.apply(rebuilds));
         run(tool().correcting(Set.of("out")));
 

@@ -270,7 +270,9 @@ public final class ShadowStart {
         Optional<ShadowRecord.Beginning> restored = before.filter(
                         left -> !left.hasStarted() && left.original().equals(original))
                 .map(ShadowRecord::beginning);
-        restored.ifPresent(saved -> ends.putAll(saved.endOffsets()));
+        // A reset may have followed the restore.
+        Optional<ShadowRecord.Beginning> continued = restored.filter(any -> areOfTasks(offsets));
+        continued.ifPresent(saved -> ends.putAll(saved.endOffsets()));
         // Only a restore with the shadow's settings records that the state is the original's.
         boolean hasOtherState = restored.isEmpty() && areOfTasks(offsets);
         Set<String> unknown = hasOtherState
@@ -282,7 +284,7 @@ public final class ShadowStart {
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
-                restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
+                continued.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
                 Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));
     }
