@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
+import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
@@ -48,6 +49,11 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),
                 "the shadow lacks the original's edits and erasures in ",
                 ". Start it from a new savepoint");
+        ask(
+                check,
+                FormerInputs.lackedBy(own.stores(), theirs.stores()),
+                "the shadow lacks the rows that the original's stores have from ",
+                ", which they no longer read, or which were replaced by other topics of these names. Start it from a new savepoint");
         askAboutGlobals(check);
     }
 
@@ -125,11 +131,10 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .collect(Collectors.toSet());
     }
 
-    /** Any operator on a stream can read a global table, also behind {@code toStream}. It finds the present rows however old the record is. */
+    /** Any join, processor or transformer can read a global table, and finds the present rows however old the record is. */
     private void askAboutGlobals(Preflight check) {
         Set<String> globals = own.topics()
-                .filter(any -> InputReaders.in(own.stores(), Map.of()).uses().values().stream()
-                        .anyMatch(use -> use != InputUse.ROWS))
+                .filter(any -> !InputReaders.in(own.stores(), Map.of()).uses().isEmpty())
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
         ask(

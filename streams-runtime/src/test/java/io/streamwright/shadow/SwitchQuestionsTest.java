@@ -545,6 +545,18 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertAsks("partial-state", "global tables on [other]");
     }
 
+    @Test
+    void transformerOfATableCanReadAGlobalTable_asks() {
+        Consumer<StreamsBuilder> code = builder -> {
+            builder.globalTable("other");
+            builder.table("in", Materialized.as("rows")).toStream().to("out");
+        };
+        startOriginal(code, 1);
+        startShadow(code);
+
+        assertAsks("partial-state", "global tables on [other]");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void sumOfAGlobalJoinIsRestoredFromALiveSavepoint_asksOnlyIfAResetFollows(boolean isReset) {

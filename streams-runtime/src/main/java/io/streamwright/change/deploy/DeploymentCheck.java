@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.Subscription;
@@ -13,6 +14,7 @@ import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.fill.LookupWait;
+import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Builds;
 import io.streamwright.control.Deployment;
@@ -404,7 +406,11 @@ public final class DeploymentCheck {
                     hasSameFormat && now.hasOwnChangelog() && existing.contains(now.topic()),
                     fill.cleared().contains(name),
                     report);
-            after.put(name, new Builds(before).noteIn(readings.addTo(now.following(old, read), ofRows), name, fill));
+            StoreRecord next = readings.addTo(now.following(old, read), ofRows);
+            if (ofRows != null && now.hasOwnChangelog() && !fill.cleared().contains(name)) {
+                next = FormerInputs.following(ofRows, next, applicationId);
+            }
+            after.put(name, new Builds(before).noteIn(next, name, fill));
             boolean returnsAsItWas =
                     old != null && old.isOrphaned() && !fill.targets().contains(name);
             if (old != null && returnsAsItWas && existing.contains(now.topic())) {
@@ -489,21 +495,24 @@ public final class DeploymentCheck {
     }
 
     private Map<String, StoreRecord> describeStores(Set<String> existing) {
-        List<String> wanted = Stream.concat(
+        InputReaders readers = InputReaders.of(topology, layout, applicationId);
+        List<String> wanted = Streams.concat(
                         Stream.of(deploymentTopic.name()),
-                        stores.values().stream().map(DeclaredStore::topic))
+                        stores.values().stream().map(DeclaredStore::topic),
+                        readers.uses().rowKeySet().stream())
                 .filter(existing::contains)
                 .distinct()
                 .toList();
-        Map<String, String> ids =
-                wanted.isEmpty() ? Map.of() : Maps.transformValues(topics.topicIds(wanted), Uuid::toString);
+        Map<String, Uuid> found = wanted.isEmpty() ? Map.of() : topics.topicIds(wanted);
+        Map<String, String> ids = Maps.transformValues(found, Uuid::toString);
         topicId = ids.getOrDefault(deploymentTopic.name(), "");
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
-                stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
+                stores,
+                store -> FormerInputs.withIds(store.toRecord(ids.getOrDefault(store.topic(), ""), topicId), found)));
         Ancestry.addTo(records, topology.tables());
         new DslMethods(topology).addTo(records);
         Surroundings.addTo(records, topology);
-        InputReaders.of(topology, layout, applicationId).addTo(records);
+        readers.addTo(records);
         return records;
     }
 

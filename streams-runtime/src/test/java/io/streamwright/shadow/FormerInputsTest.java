@@ -1,0 +1,90 @@
+package io.streamwright.shadow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SimulatedSavepoint;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks switches of an original whose store has rows that its present inputs lack. */
+@Tag("slow")
+final class FormerInputsTest extends SwitchFixture {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void originalIsRestoredOnANewInput_asksUntilTheShadowHasASavepoint(boolean isOfEarlierRelease) {
+        startOriginal(namedSums("in"), 100);
+        Savepoint saved = save();
+        replaceInput();
+        original.savepoints()
+                .restore(
+                        isOfEarlierRelease ? SimulatedSavepoint.ofEarlierRelease(saved) : saved,
+                        RestoreOptions.defaults().overwriting().startingAt(StartingPoint.earliest()));
+        restartOriginal("in");
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+        assertAsks("partial-state", "stores have from [in]");
+
+        shadow.stop(false);
+        shadow.savepoints()
+                .restore(saveRunning(original), RestoreOptions.defaults().overwriting());
+        startShadow(namedSums("in"));
+        run(tool());
+        write(5);
+
+        assertThat(values("out")).containsExactly(100L, 105L);
+    }
+
+    @Test
+    void inputIsCreatedAgain_asks() {
+        startOriginal(namedSums("in"), 100);
+        replaceInput();
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+
+        assertAsks("partial-state", "stores have from [in]");
+    }
+
+    @Test
+    void storeNoLongerReadsATopic_asksAlsoIfTheShadowsSavepointIsOlder() {
+        startOriginal(namedSums("in"));
+        original.createTopic("second", 2);
+        restartOriginal("in", "second");
+        restore(save());
+        original.write(List.of(new ProducerRecord<>("second", null, 1L, "a", 100L)));
+        write();
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+
+        assertAsks("partial-state", "stores have from [second]");
+    }
+
+    private void replaceInput() {
+        original.stop(false);
+        original.cluster().topics().delete("in");
+        original.createTopic("in", 2);
+    }
+
+    private void restartOriginal(String... inputs) {
+        original.stop(false);
+        original.deploy(build(namedSums(inputs)));
+        original.runFor(3_000);
+    }
+
+    private static Consumer<StreamsBuilder> namedSums(String... inputs) {
+        return builder -> builder.<String, Long>stream(List.of(inputs))
+                .groupByKey()
+                .reduce(Long::sum, Materialized.as("sums"))
+                .toStream()
+                .to("out");
+    }
+}
