@@ -3,6 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.input.FormerInputs;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
@@ -27,9 +28,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -115,10 +118,16 @@ record Restore(
     }
 
     private Deployment deployment() {
+        Map<String, Uuid> inputIds = manifest.topics(Role.INPUT).stream()
+                .filter(input -> !input.id().equals(SavedTopic.UNCONFIRMED))
+                .collect(Collectors.toMap(SavedTopic::name, SavedTopic::id));
         var stores = new Deployment(
-                Maps.transformValues(manifest.deployment(), store -> store.copied(plan::newName)), Map.of());
+                Maps.transformValues(
+                        manifest.deployment(),
+                        store -> FormerInputs.withIds(store, inputIds).copied(plan::newName)),
+                Map.of());
         return manifest.recorded().isComplete() && plan.shadow.copies.isEmpty()
-                ? stores.withTopics(manifest.recorded().renamed(plan.newNames))
+                ? stores.withTopics(plan.shadow.asWritten(manifest.recorded().renamed(plan.newNames)))
                 : stores;
     }
 

@@ -239,9 +239,7 @@ final class RestorePlan {
         Map<TopicPartition, Rewind.Range> ranges =
                 new HashMap<>(rewindOfInputs().ranges());
         if (!isOwnState()) {
-            // The original's state owes nothing to what its shadow has skipped or replayed so far.
-            boolean startsOver = shadow.isShadow() && !target.id().equals(manifest.applicationId());
-            return new Rewind(startsOver ? Rewind.BEFORE_ALL : Rewind.NO_ENTRY, ranges, true);
+            return new Rewind(shadow.startsOver() ? Rewind.BEFORE_ALL : Rewind.NO_ENTRY, ranges, true);
         }
         for (SavedTopic topic : manifest.topics(Role.INPUT, Role.REPARTITION)) {
             for (int number = 0; number < topic.partitions().size(); number++) {
@@ -349,15 +347,20 @@ final class RestorePlan {
             return;
         }
         planStart(input, saved, available, isSameTopic);
-        inputs.checkWrittenAgain(
-                name,
-                manifest.recorded(),
-                isSameTopic && hasOtherInputMoved(name),
-                Maps.toMap(
-                        present,
-                        partition -> hasSavedRecords
-                                ? input.partitions().get(partition.partition()).endOffset()
-                                : requireNonNull(inputOffsets.get(partition))));
+        // What a shadow routes to an input goes to a copy, which it does not read.
+        if (!(shadow.isShadow() && manifest.recorded().routable().contains(name))) {
+            inputs.checkWrittenAgain(
+                    name,
+                    manifest.recorded(),
+                    isSameTopic && hasOtherInputMoved(name),
+                    Maps.toMap(
+                            present,
+                            partition -> hasSavedRecords
+                                    ? input.partitions()
+                                            .get(partition.partition())
+                                            .endOffset()
+                                    : requireNonNull(inputOffsets.get(partition))));
+        }
         if (!hasSavedRecords) {
             askIfUnread(input);
         }

@@ -5,10 +5,12 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.Question;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
@@ -16,6 +18,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Keeps the restore of a shadow under its prefix. The shadow's copies take the place of the intermediate topics. */
@@ -37,6 +42,9 @@ final class ShadowRestore {
     private final ShadowTopics savedNames;
     private final boolean isShadow;
 
+    /** Whether the application has taken over in a switch. */
+    private final boolean isLive;
+
     /** Whether the savepoint is this application's from after a switch, and has copies that it goes on reading. */
     private final boolean isLiveWithCopies;
 
@@ -49,13 +57,19 @@ final class ShadowRestore {
         boolean wasShadow =
                 ShadowTopics.of(settings).isPresent() || log.topics().names().contains(names.mark());
         boolean wroteOutputs = names.equals(savedNames)
-                && !manifest.recorded().outputs().stream().allMatch(names::isCopy)
+                && !Sets.union(
+                                manifest.recorded().outputs(),
+                                manifest.recorded().routable())
+                        .stream()
+                        .allMatch(names::isCopy)
                 && manifest.recorded().isComplete();
         this.isLiveWithCopies =
                 wroteOutputs && !manifest.recorded().readCopies(names).isEmpty();
-        this.isShadow = wasShadow
-                && !isLiveWithCopies
-                && !check.application().readImage().isLive();
+        this.isLive = wasShadow && check.application().readImage().isLive();
+        this.isShadow = wasShadow && !isLiveWithCopies && !isLive;
+        if (isLive && !wroteOutputs) {
+            askBeforeSwitch(settings);
+        }
         if (isShadow && wroteOutputs) {
             check.refuse("application " + names.id()
                     + " was no shadow at this savepoint. Remove shadow.of, or give the shadow another application.id");
@@ -75,6 +89,45 @@ final class ShadowRestore {
                         + ", so it suits only a shadow. Set shadow.of");
             }
         }
+    }
+
+    /** Asks if a successor gets a savepoint of its original or of its time as a shadow, and cannot simply go on from there. */
+    private void askBeforeSwitch(StreamsConfig settings) {
+        RecordedTopics saved = manifest.recorded();
+        Set<String> fedBack = new TreeSet<>(Sets.filter(
+                saved.inputs(), input -> saved.mayWrite(input) || saved.mayWrite(savedNames.copyOf(input))));
+        List<String> risks = new ArrayList<>();
+        if (!fedBack.isEmpty()) {
+            risks.add("records that were under way in " + fedBack + " may be lost or count twice");
+        }
+        Set<TopicPartition> deadLetters = check.application()
+                .partitionsOf(Sets.intersection(
+                        Stream.ofNullable(settings.deadLetterQueueTopic())
+                                .flatMap(topic -> Stream.of(topic, names.copyOf(topic), savedNames.copyOf(topic)))
+                                .collect(Collectors.toSet()),
+                        check.application().log().topics().names()));
+        if (!names.equals(savedNames)
+                && !deadLetters.isEmpty()
+                && check.application().log().topics().endOffsets(deadLetters).values().stream()
+                        .anyMatch(end -> end > 0)) {
+            risks.add("dead letters that waited at that time can no longer be replayed");
+        }
+        if (!risks.isEmpty()) {
+            check.ask(
+                    Question.BEFORE_SWITCH,
+                    "the savepoint is not from after the switch to " + names.id() + ", so "
+                            + String.join(", and ", risks) + ". Restore a later one. If there were none");
+        }
+    }
+
+    /** Returns the topics to record, given those of the savepoint. */
+    RecordedTopics asWritten(RecordedTopics saved) {
+        return isLive ? saved.live(names) : saved;
+    }
+
+    /** Returns whether a shadow or successor gets its original's state, which owes nothing to its own skips and replays. */
+    boolean startsOver() {
+        return (isShadow || isLive) && !names.equals(savedNames);
     }
 
     /** Takes the topics that the restore would create or grow beside the internal ones. */

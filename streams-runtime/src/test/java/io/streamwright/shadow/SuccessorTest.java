@@ -16,6 +16,7 @@ import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -38,11 +39,8 @@ final class SuccessorTest extends SwitchFixture {
         shadow.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
         startShadow(sums(this::failing));
         isFixed = true;
-        Map<Object, Object> ofCopy = new HashMap<>(shadow.settingsOfTools());
-        ofCopy.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, new ShadowTopics("next").copyOf("dead"));
 
-        DeadLetterQueue.of(ofCopy, shadow.logOfTools()).replay(any -> true);
-        shadow.awaitReplays();
+        replayCopy();
 
         assertThat(values("out")).endsWith(111L);
     }
@@ -80,13 +78,96 @@ final class SuccessorTest extends SwitchFixture {
                         List.of(new LogRecord(0, 1_000, "a".getBytes(UTF_8), Longs.toByteArray(BAD), headers))));
     }
 
+    @Test
+    void backupOfTheOriginalIsRestored_asksAndVoidsTheSuccessorsDeadLetters() {
+        startOriginal(sums(in -> in.peek((key, value) -> {})), 11, BAD);
+        startShadow(sums(this::failing));
+        replay(shadow);
+        Savepoint saved = saveRunning(original);
+        run(tool());
+        shadow.stop(false);
+        RestoreOptions options = RestoreOptions.defaults().overwriting();
+
+        assertThatThrownBy(() -> shadow.savepoints().restore(saved, options))
+                .hasMessageContainingAll("--accept before-switch", "can no longer be replayed");
+        shadow.savepoints().restore(saved, options.accepting("before-switch"));
+        startShadow(sums(this::failing));
+        replayCopy();
+        write(1000);
+
+        assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void backupOfTheOriginalWithoutDeadLetters_isRestoredUnasked() {
+        startOriginal(sums(in -> in), 11);
+        startShadow(sums(in -> in));
+        Savepoint saved = saveRunning(original);
+        write(100);
+        run(tool());
+        shadow.stop(false);
+
+        shadow.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+        startShadow(sums(in -> in));
+        write(1000);
+
+        assertThat(values("out")).endsWith(1111L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void savepointFromBeforeTheSwitchHasATopicThatIsWrittenAndRead_restoreAsks(boolean isOfShadow) {
+        startOriginal(SuccessorTest::routedSums, 1);
+        startShadow(SuccessorTest::routedSums);
+        Savepoint saved = saveRunning(isOfShadow ? shadow : original);
+        run(tool());
+        shadow.stop(false);
+
+        assertThatThrownBy(() -> shadow.savepoints()
+                        .restore(saved, RestoreOptions.defaults().overwriting()))
+                .hasMessageContainingAll("--accept before-switch", "under way in [in, other]");
+    }
+
+    @Test
+    void shadowRoutesRecordsToAnInput_continuesASavepointUnasked() {
+        startOriginal(SuccessorTest::routedSums, 1);
+        Savepoint saved = saveRunning(original);
+        write(10);
+
+        restore(saved);
+        startShadow(SuccessorTest::routedSums);
+        run(tool());
+        write(100);
+
+        assertThat(values("out")).containsExactly(1L, 11L, 111L);
+    }
+
+    @Test
+    void routedInputOfAShadowIsRestoredAsIntermediate_startIsRefused() {
+        startOriginal(SuccessorTest::routedSums, 1);
+        shadow.savepoints()
+                .restore(saveRunning(original), RestoreOptions.defaults().withIntermediateTopics(Set.of("other")));
+
+        assertThatThrownBy(() -> startShadow(SuccessorTest::routedSums))
+                .hasMessageContaining("count its records twice");
+    }
+
+    private static void routedSums(StreamsBuilder builder) {
+        builder.<String, Long>stream("in").to((key, value, context) -> "other");
+        sumsOf(builder.stream("other")).toStream().to("out");
+    }
+
+    private void replayCopy() {
+        Map<Object, Object> ofCopy = new HashMap<>(shadow.settingsOfTools());
+        ofCopy.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, new ShadowTopics("next").copyOf("dead"));
+        DeadLetterQueue.of(ofCopy, shadow.logOfTools()).replay(any -> true);
+        shadow.awaitReplays();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void successorChoosesOneOfItsInputsForARecord_restoreAsksBeforeReadingItAgain(boolean isRestarted) {
-        Consumer<StreamsBuilder> code = builder -> {
-            builder.<String, Long>stream("in").to((key, value, context) -> "other");
-            sumsOf(builder.stream("other")).toStream().to("out");
-        };
+        Consumer<StreamsBuilder> code = SuccessorTest::routedSums;
         startOriginal(code, 1);
         startShadow(code);
         run(tool());

@@ -10,6 +10,7 @@ public enum Question {
     FAILED_TRIAL,
     LOST_HISTORY,
     PARTIAL_SAVEPOINT,
+    BEFORE_SWITCH,
     PARTIAL_INPUT,
     OWN_TOPIC,
     REREAD,

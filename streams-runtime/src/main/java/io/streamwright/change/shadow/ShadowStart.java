@@ -246,6 +246,12 @@ public final class ShadowStart {
                 throw refusal("its state has read topic " + read.topic()
                         + ", and not the shadow's copy. Restore the savepoint with the shadow's settings");
             }
+            var real = new TopicPartition(names.declaredName(read.topic()), read.partition());
+            if (inputs.contains(real.topic()) && !offsets.containsKey(real) && areOfTasks(offsets)) {
+                throw refusal(
+                        "its state continues in the copy of topic " + real.topic()
+                                + ", but it reads that topic itself, and would count its records twice. Restore the savepoint without naming it in --intermediate-topics, or reset the shadow");
+            }
         }
         Set<TopicPartition> ownGlobals =
                 Sets.filter(layout.globalInputs().keySet(), global -> names.isCopy(global.topic()));
