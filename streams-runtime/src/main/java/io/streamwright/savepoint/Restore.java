@@ -14,6 +14,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -28,11 +29,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -118,13 +117,12 @@ record Restore(
     }
 
     private Deployment deployment() {
-        Map<String, Uuid> inputIds = manifest.topics(Role.INPUT).stream()
-                .filter(input -> !input.id().equals(SavedTopic.UNCONFIRMED))
-                .collect(Collectors.toMap(SavedTopic::name, SavedTopic::id));
+        long nowMs = Clock.system().nowMs();
         var stores = new Deployment(
                 Maps.transformValues(
                         manifest.deployment(),
-                        store -> FormerInputs.withIds(store, inputIds).copied(plan::newName)),
+                        store -> FormerInputs.restored(store, plan.replacedInputs, nowMs)
+                                .copied(plan::newName)),
                 Map.of());
         return manifest.recorded().isComplete() && plan.shadow.copies.isEmpty()
                 ? stores.withTopics(plan.shadow.asWritten(manifest.recorded().renamed(plan.newNames)))

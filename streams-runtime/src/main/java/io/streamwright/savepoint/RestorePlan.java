@@ -55,6 +55,9 @@ final class RestorePlan {
     /** The inputs that do not continue where the saved state has stopped reading them. */
     final Set<String> movedInputs = new TreeSet<>();
 
+    /** The inputs that are missing, or are not the saved topics of their names. */
+    final Set<String> replacedInputs = new HashSet<>();
+
     /** The new partition counts of the topics that are kept and grow. */
     final Map<String, Integer> grownTopics = new TreeMap<>();
 
@@ -308,6 +311,10 @@ final class RestorePlan {
         String name = input.name();
         Map<TopicPartition, Long> saved = input.offsets();
         Set<TopicPartition> present = target.partitionsOf(Set.of(name));
+        boolean isSameTopic = input.isIn(topics);
+        if (!isSameTopic) {
+            replacedInputs.add(name);
+        }
         if (present.isEmpty()) {
             Set<String> tables = Maps.filterValues(
                             manifest.deployment(), store -> store.topic().equals(name))
@@ -324,7 +331,6 @@ final class RestorePlan {
             lines.add("create input topic " + name + " with " + saved.size() + " partitions");
             return;
         }
-        boolean isSameTopic = input.isIn(topics);
         if (isSameTopic && options.rescaling.isPresent() && present.size() < saved.size()) {
             planGrowth(input, present.size());
             saved.keySet().retainAll(present);

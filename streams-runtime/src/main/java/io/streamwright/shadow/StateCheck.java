@@ -52,8 +52,8 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         ask(
                 check,
                 FormerInputs.lackedBy(own.stores(), theirs.stores()),
-                "the shadow lacks the rows that the original's stores have from ",
-                ", which they no longer read, or which were replaced by other topics of these names. Start it from a new savepoint");
+                "the shadow may lack rows that the original's stores have from ",
+                ": the present inputs may no longer have those records. Start it from a new savepoint");
         askAboutGlobals(check);
     }
 

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
+import io.streamwright.state.Stores;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,12 +51,7 @@ final class FormerInputsTest extends SwitchFixture {
 
     @Test
     void inputIsCreatedAgain_asks() {
-        startOriginal(namedSums("in"), 100);
-        replaceInput();
-        restartOriginal("in");
-        startShadow(namedSums("in"));
-
-        assertAsks("partial-state", "stores have from [in]");
+        assertAsksAfterReplacing(namedSums("in"));
     }
 
     @Test
@@ -66,6 +66,79 @@ final class FormerInputsTest extends SwitchFixture {
         startShadow(namedSums("in"));
 
         assertAsks("partial-state", "stores have from [second]");
+    }
+
+    @Test
+    void storeLosesATopicAgainAfterTheSavepoint_asks() {
+        startOriginal(namedSums("in"));
+        original.createTopic("second", 2);
+        restartOriginal("in", "second");
+        restartOriginal("in");
+        restore(save());
+        restartOriginal("in", "second");
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+
+        assertAsks("partial-state", "stores have from [second]");
+    }
+
+    @Test
+    void inputOfAStoreWithoutAChangelogIsCreatedAgain_asks() {
+        assertAsksAfterReplacing(builder -> builder.<String, Long>stream("in")
+                .groupByKey()
+                .reduce(
+                        Long::sum,
+                        Materialized.<String, Long>as(Stores.persistentKeyValueStore("sums"))
+                                .withLoggingDisabled()));
+    }
+
+    @Test
+    void inputBeforeAnIntermediateTopicIsCreatedAgain_asks() {
+        assertAsksAfterReplacing(
+                namedSums("other").andThen(builder -> builder.stream("in").to("other")));
+    }
+
+    private void assertAsksAfterReplacing(Consumer<StreamsBuilder> code) {
+        startOriginal(code, 100);
+        replaceInput();
+        original.deploy(build(code));
+        original.runFor(3_000);
+        startShadow(code);
+
+        assertAsks("partial-state", "stores have from [in]");
+    }
+
+    @Test
+    void partialResetKeepsAStore_asks() {
+        startOriginal(namedSums("in"), 100);
+        original.stop(false);
+        DisturbedReset.run(
+                ApplicationReset.of(original.settingsOfTools()).deletingOnly(Set.of()),
+                original.settingsOfTools(),
+                original.logOfTools(),
+                false);
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+
+        assertAsks("partial-state", "from before a reset");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeIsFedByAPattern_asksUnlessTheShadowHasASavepoint(boolean hasSavepoint) {
+        Consumer<StreamsBuilder> code = builder ->
+                sumsOf(builder.stream(Pattern.compile("in.*"))).toStream().to("out");
+        startOriginal(code, 100);
+        if (hasSavepoint) {
+            restore(save());
+        }
+        startShadow(code);
+
+        if (hasSavepoint) {
+            run(tool());
+        } else {
+            assertAsks("partial-state", "that a pattern has matched");
+        }
     }
 
     private void replaceInput() {

@@ -65,6 +65,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -407,8 +408,9 @@ public final class DeploymentCheck {
                     fill.cleared().contains(name),
                     report);
             StoreRecord next = readings.addTo(now.following(old, read), ofRows);
-            if (ofRows != null && now.hasOwnChangelog() && !fill.cleared().contains(name)) {
-                next = FormerInputs.following(ofRows, next, applicationId);
+            if ((now.hasOwnChangelog() || now.topic().isEmpty())
+                    && !fill.cleared().contains(name)) {
+                next = withFormerInputs(ofRows, next, compatibility);
             }
             after.put(name, new Builds(before).noteIn(next, name, fill));
             boolean returnsAsItWas =
@@ -482,6 +484,21 @@ public final class DeploymentCheck {
                 report);
     }
 
+    /** Takes a store that keeps its own rows, with the description of those if there is one. */
+    private StoreRecord withFormerInputs(
+            @Nullable StoreRecord ofRows, StoreRecord now, StoreCompatibility compatibility) {
+        long nowMs = clock.nowMs();
+        StoreRecord next = ofRows == null ? now : FormerInputs.following(ofRows, now, nowMs);
+        if (topology.sources().stream().anyMatch(source -> source.pattern().isPresent())) {
+            // Such topics can come and go between two starts.
+            return FormerInputs.untraced(next, "topics that a pattern has matched", nowMs);
+        }
+        // A partial reset removes the descriptions, and a savepoint of Kafka Streams has none.
+        return ofRows == null && !image.events().lastRewindId().isEmpty() && compatibility.mayHaveRows(now)
+                ? FormerInputs.untraced(next, "input from before a reset or restore", nowMs)
+                : next;
+    }
+
     private void checkPendingWork(
             Map<String, StoreRecord> used,
             Map<String, StoreRecord> now,
@@ -507,12 +524,12 @@ public final class DeploymentCheck {
         Map<String, String> ids = Maps.transformValues(found, Uuid::toString);
         topicId = ids.getOrDefault(deploymentTopic.name(), "");
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
-                stores,
-                store -> FormerInputs.withIds(store.toRecord(ids.getOrDefault(store.topic(), ""), topicId), found)));
+                stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
         Ancestry.addTo(records, topology.tables());
         new DslMethods(topology).addTo(records);
         Surroundings.addTo(records, topology);
         readers.addTo(records);
+        records.replaceAll((name, store) -> FormerInputs.withIds(store, found));
         return records;
     }
 

@@ -2,21 +2,23 @@ package io.streamwright.change.input;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.client.SubstituteId;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Remembers that a store has rows from a topic which it no longer reads, or which was replaced by another of the same name, as in a move to
- * another cluster. A shadow that reads the present inputs does not get those rows.
+ * Remembers that a store may have rows which reading its present inputs does not give again. A shadow gets those only from a savepoint.
  *
- * <p>A {@link StoreRecord} notes the ids of its inputs as {@code TOPIC:ID}, and only the last loss, as {@code TOPIC:ID:APPLICATION}. Another
- * application thus has the same note only from a savepoint that was taken after that loss.
+ * <p>A {@link StoreRecord} notes the ids of its inputs as {@code TOPIC:ID}, and the last such finding as {@code SOURCE:TIME}. Another
+ * application thus has the same note only from a savepoint that was taken afterwards.
  */
 public final class FormerInputs {
     private static final String IDS = "input.ids";
@@ -24,29 +26,45 @@ public final class FormerInputs {
 
     private FormerInputs() {}
 
-    /** Notes the lasting ones among the ids of a store's inputs, unless it has such a note. */
+    /** Notes the lasting ones among the ids of a store's inputs. */
     public static StoreRecord withIds(StoreRecord store, Map<String, Uuid> ids) {
-        List<String> known = Maps.filterKeys(ids, store.sources()::contains).entrySet().stream()
+        List<String> known = Maps.filterKeys(ids, InputReaders.notedIn(store)::containsKey).entrySet().stream()
                 .filter(id -> !id.getValue().equals(Uuid.ZERO_UUID) && !SubstituteId.isSubstitute(id.getValue()))
                 .map(id -> id.getKey() + ":" + id.getValue())
                 .sorted()
                 .toList();
-        return known.isEmpty() || store.notes().containsKey(IDS) ? store : store.noting(IDS, known);
+        return known.isEmpty() ? store : store.noting(IDS, known);
     }
 
-    /** Returns the next record of a store that keeps its rows. */
-    public static StoreRecord following(StoreRecord before, StoreRecord next, String applicationId) {
-        Map<String, String> formerIds = idsIn(before);
-        Set<String> replaced =
-                Maps.difference(formerIds, idsIn(next)).entriesDiffering().keySet();
-        Set<String> needed = InputReaders.notedIn(next).keySet();
-        Set<String> last = InputReaders.in(Map.of("store", before), Map.of("store", next)).uses().rowKeySet().stream()
-                .filter(topic -> replaced.contains(topic) || !needed.contains(topic))
-                .sorted()
-                .findFirst()
-                .map(topic -> Set.of(String.join(":", topic, formerIds.getOrDefault(topic, ""), applicationId)))
-                .orElse(before.noted(LAST));
-        return last.isEmpty() ? next : next.noting(LAST, last);
+    /** Returns the next record of a store that keeps its rows. It may have lost an input, or one may have been created again. */
+    public static StoreRecord following(StoreRecord before, StoreRecord next, long nowMs) {
+        Set<String> had = neededBy(before, next);
+        Set<String> lost = Sets.union(
+                Sets.difference(had, InputReaders.notedIn(next).keySet()),
+                Maps.difference(idsIn(before), idsIn(next)).entriesDiffering().keySet());
+        return noting(before.noted(LAST).isEmpty() ? next : next.noting(LAST, before.noted(LAST)), lost, nowMs);
+    }
+
+    /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */
+    public static StoreRecord restored(StoreRecord saved, Set<String> replacedInputs, long nowMs) {
+        return noting(saved, Sets.intersection(neededBy(saved, saved), replacedInputs), nowMs);
+    }
+
+    /** Returns the record of a store whose inputs are not all on record, for a reason that names their origin. */
+    public static StoreRecord untraced(StoreRecord store, String origin, long nowMs) {
+        return store.noted(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
+    }
+
+    private static StoreRecord noting(StoreRecord store, Collection<String> sources, long nowMs) {
+        Optional<String> first = sources.stream().sorted().findFirst();
+        return first.map(source -> store.noting(LAST, Set.of(source + ":" + nowMs)))
+                .orElse(store);
+    }
+
+    private static Set<String> neededBy(StoreRecord store, StoreRecord later) {
+        return InputReaders.in(Map.of("store", store), Map.of("store", later))
+                .uses()
+                .rowKeySet();
     }
 
     private static Map<String, String> idsIn(StoreRecord store) {
@@ -58,18 +76,15 @@ public final class FormerInputs {
 
     /** Returns the former inputs of an original's stores that those of a shadow have not had. */
     public static Set<String> lackedBy(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
-        Set<String> losses = lossesIn(original);
-        losses.removeAll(lossesIn(shadow));
-        Set<String> topics = new TreeSet<>();
-        losses.forEach(loss -> topics.add(loss.substring(0, loss.indexOf(':'))));
-        return topics;
+        return Sets.difference(notesIn(original), notesIn(shadow)).stream()
+                .map(note -> note.substring(0, note.indexOf(':')))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Set<String> lossesIn(Map<String, StoreRecord> stores) {
-        Set<String> losses = new HashSet<>();
-        stores.values().stream()
+    private static Set<String> notesIn(Map<String, StoreRecord> stores) {
+        return stores.values().stream()
                 .filter(store -> !store.isOrphaned())
-                .forEach(store -> losses.addAll(store.noted(LAST)));
-        return losses;
+                .flatMap(store -> store.noted(LAST).stream())
+                .collect(Collectors.toSet());
     }
 }
