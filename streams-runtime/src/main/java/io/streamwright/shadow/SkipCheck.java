@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.utils.Bytes;
@@ -169,10 +170,13 @@ final class SkipCheck {
 
     /** Compares the skips of derived results by their keys, since caches give each side other values. */
     private void compareResults(Set<String> theirTopics, Set<String> ownTopics) {
-        Set<Bytes> keys =
+        Set<ResultKey> keys =
                 keysOfResults(shadow, ownTopics, copy -> beginning.endOffsets().getOrDefault(copy, 0L));
         if (!keys.isEmpty()) {
-            keys.removeAll(keysOfResults(original, theirTopics, beginning::expectedFrom));
+            Set<ResultKey> theirs = keysOfResults(original, theirTopics, beginning::expectedFrom);
+            Set<Bytes> stored = theirs.stream().map(ResultKey::stored).collect(Collectors.toSet());
+            Set<String> texts = theirs.stream().map(ResultKey::text).collect(Collectors.toSet());
+            keys.removeIf(key -> stored.contains(key.stored) || (!key.text.isEmpty() && texts.contains(key.text)));
         }
         if (!keys.isEmpty()) {
             ask("only the shadow has skipped derived results of " + keys.size()
@@ -181,9 +185,12 @@ final class SkipCheck {
         }
     }
 
+    /** In the replacement jars, a dead letter has the stored key of a result or that of its last input. The text is always the result's. */
+    private record ResultKey(Bytes stored, String text) {}
+
     /** Returns the keys of the skipped results that no replay repeats in full. */
-    private static Set<Bytes> keysOfResults(Party side, Set<String> topics, ToLongFunction<TopicPartition> starts) {
-        Set<Bytes> keys = new HashSet<>();
+    private static Set<ResultKey> keysOfResults(Party side, Set<String> topics, ToLongFunction<TopicPartition> starts) {
+        Set<ResultKey> keys = new HashSet<>();
         scan(side, topics, starts, record -> {
             var headers = new DeadLetterHeaders(record.headers());
             Predicate<String> has = name -> !headers.text(name).isEmpty();
@@ -191,7 +198,9 @@ final class SkipCheck {
                     && headers.text(DeadLetterHeaders.APPLICATION).equals(side.id())
                     && !has.test(DeadLetterHeaders.ATTEMPT)
                     && (has.test(DeadLetterHeaders.OUTDATED) || !has.test(DeadLetterHeaders.HELD))) {
-                keys.add(Bytes.wrap(Objects.requireNonNullElse(record.key(), Bytes.EMPTY)));
+                keys.add(new ResultKey(
+                        Bytes.wrap(Objects.requireNonNullElse(record.key(), Bytes.EMPTY)),
+                        headers.text(DeadLetterHeaders.KEY)));
             }
         });
         return keys;
