@@ -66,7 +66,7 @@ public interface OperatorClock {
         return NONE;
     }
 
-    /** Returns whether the application itself has held records back since the last commit, as in a drain, a pause or a fill. */
+    /** Returns whether records were held back since the last commit, as by a drain, a pause, a fill or an outage of the log. */
     default boolean hasSilencedInputs() {
         return false;
     }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks drains and switches while a suppression waits: for a watermark, or for a side of a join that gets no records. */
 @Tag("slow")
@@ -66,6 +67,27 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
         original.instances().forEach(instance -> instance.pauseByUser(true));
         original.runFor(70_000);
         original.instances().forEach(instance -> instance.pauseByUser(false));
+        writeAt(31, LEFT);
+        writeAt(3, RIGHT);
+        writeAt(32, RIGHT);
+
+        assertThat(values("out")).containsExactly(LEFT + 2 * RIGHT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outageOutlastsTheWait_slowerSideLosesNoRecord(boolean requestsHang) {
+        startOriginal(finalSums(false), LEFT, RIGHT);
+        writeAt(30, LEFT);
+
+        for (SimulatedInstance instance : original.instances()) {
+            if (requestsHang) {
+                instance.background().delayNext(75_000, 0);
+            } else {
+                instance.background().fail(70_000);
+            }
+        }
+        original.runFor(70_000);
         writeAt(31, LEFT);
         writeAt(3, RIGHT);
         writeAt(32, RIGHT);

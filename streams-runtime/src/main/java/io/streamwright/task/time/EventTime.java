@@ -170,7 +170,8 @@ public final class EventTime implements TableGate.Upstream {
         passes = hasWatermark || !waiting.isEmpty() || advancesWhenIdle;
         isUrgent = clocks.nodes().stream().anyMatch(NodeTime::holdsResults) || !outputs.isEmpty();
         boolean needsShifts = !outputs.isEmpty() && !clocks.nodes().stream().allMatch(NodeTime::isBuiltIn);
-        if (!awaited.isEmpty() || advancesWhenIdle || needsShifts) {
+        boolean measuresSilence = clocks.clocks().stream().anyMatch(SharedClock::mayBeOverdue);
+        if (!awaited.isEmpty() || advancesWhenIdle || needsShifts || measuresSilence) {
             requestReadings();
         }
     }
@@ -215,7 +216,7 @@ public final class EventTime implements TableGate.Upstream {
         clocks.cutAt(floors);
     }
 
-    /** Notes that the task holds records back, so that no input is known to be silent. */
+    /** Notes that the task or an outage holds records back, so that no input is known to be silent. */
     public void noteHeldRecords() {
         clocks.noteHeldRecords(true);
     }
@@ -260,6 +261,9 @@ public final class EventTime implements TableGate.Upstream {
             monitor.noteActivity(); // an idle application would keep the command waiting
         }
         Progress read = monitor.latest(nowMs, othersWait || isUrgent);
+        if (monitor.hasOutage(nowMs)) {
+            noteHeldRecords();
+        }
         Progress latest =
                 clocks.holdsWallClock() && read.usesSilence() ? progress : read; // it is older than the orders
         boolean isNew = latest.reading().number() != progress.reading().number();

@@ -175,6 +175,14 @@ public final class UpstreamMonitor {
         return latest;
     }
 
+    /** Returns whether the last reading has failed for any partition, or the next one is long overdue. */
+    boolean hasOutage(long nowMs) {
+        Progress last = latest;
+        return last.failure().isPresent()
+                || !last.reading().failures().isEmpty()
+                || (!lastRefresh.get().isDone() && readAtMs < nowMs - 2 * IDLE_INTERVAL_MS);
+    }
+
     /** Returns the number of a reading that has not begun yet. The next one may be in flight. */
     long firstUnstartedReading() {
         return latest.reading().number() + 2;
