@@ -166,8 +166,11 @@ final class TimeAlignment {
                     && highest(own, OperatorTime::timeMs) > highest(other, OperatorTime::timeMs);
         }
 
+        /** An original without any time takes no further record, so no time is too late for it. {@link HeldCheck} compares its timers. */
         boolean hasLikeTimestamps() {
-            return original.isEmpty() || shadow.isEmpty() || (canReach(original, shadow) && canReach(shadow, original));
+            return original.values().stream().allMatch(time -> Math.max(time.timeMs(), time.newestMs()) < 0)
+                    || shadow.isEmpty()
+                    || (canReach(original, shadow) && canReach(shadow, original));
         }
 
         /**

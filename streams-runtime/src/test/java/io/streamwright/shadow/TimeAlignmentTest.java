@@ -34,6 +34,15 @@ final class TimeAlignmentTest {
         assertThat(alignment.unmatched).isEmpty();
     }
 
+    @Test
+    void onlyOneSideHasATime_asksIfThatIsTheOriginal() {
+        ReportedTimes withTime = side(1_020, 1_011, 1_000);
+        ReportedTimes without = side(UNKNOWN, UNKNOWN, UNKNOWN);
+
+        assertThat(new TimeAlignment(without, withTime).unmatched).isEmpty();
+        assertThat(new TimeAlignment(withTime, without).unmatched).containsExactly("buffer");
+    }
+
     private static ReportedTimes side(long windowMs, long bufferMs, long newestOfBufferMs) {
         Map<String, StoreRecord> stores =
                 Map.of("window", StoreRecord.ofNewStore("window"), "buffer", StoreRecord.ofNewStore("buffer"));
