@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.primitives.Longs;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.SimulatedImage;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetterQueue;
@@ -126,6 +127,24 @@ final class SuccessorTest extends SwitchFixture {
         assertThatThrownBy(() -> shadow.savepoints()
                         .restore(saved, RestoreOptions.defaults().overwriting()))
                 .hasMessageContainingAll("--accept before-switch", "under way in [in, other]");
+    }
+
+    @Test
+    void savepointOfTheShadowIsRestoredAfterTheSwitch_recordsTheRealOutputs() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in));
+        Savepoint saved = saveRunning(shadow);
+        run(tool());
+        shadow.stop(false);
+
+        shadow.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+
+        assertThat(SimulatedImage.of(shadow.cluster(), "next")
+                        .deployment()
+                        .topics()
+                        .orElseThrow()
+                        .outputs())
+                .containsExactlyInAnyOrder("out", "dead");
     }
 
     @Test
