@@ -1,10 +1,11 @@
 package io.streamwright.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
@@ -83,9 +84,7 @@ final class SqliteApp implements AutoCloseable {
 
     Throwable failureOf(Consumer<StreamsBuilder> topology) {
         try (StreamsApp app = start(topology)) {
-            await().atMost(LONG)
-                    .until(() -> app.failure().isPresent() || app.progress().caughtUp());
-            assertThat(app.failure()).isPresent();
+            assertThatThrownBy(() -> app.awaitCaughtUp(LONG)).isInstanceOf(StreamsException.class);
             return app.failure().orElseThrow();
         }
     }
