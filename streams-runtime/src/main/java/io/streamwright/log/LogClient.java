@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 
 /**
@@ -39,16 +38,6 @@ public interface LogClient extends AutoCloseable {
 
     /** Hints that bounded readers with these options may read a topic later, so that a log can connect beforehand. Does not block. */
     default void prepareReader(ReaderOptions options, String topic) {}
-
-    /**
-     * Returns whether compaction is found to have removed something from a range of existing offsets. The search covers those
-     * below {@code suspectEndOffset} and some more, so false proves nothing about the rest. A log that reports
-     * {@link LogTopics#compactedOffsets} need not search.
-     */
-    default boolean findsRemovedOffsets(
-            TopicPartition partition, long startOffset, long suspectEndOffset, long endOffset) {
-        return false;
-    }
 
     /** Returns whether brokers have recently held back records from this client's readers because of a quota. */
     default boolean isThrottled() {

@@ -210,6 +210,16 @@ public interface LogTopics {
         return Map.of();
     }
 
+    /**
+     * Returns an offset up to which compaction has removed nothing from a range of stable offsets. It is below {@code endOffset} only if
+     * the batch there has lost something, so markers and aborted records do not count. The call may read the whole range.
+     *
+     * @return empty if the log cannot tell
+     */
+    default OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
+        return OptionalLong.empty();
+    }
+
     /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
     default boolean expiresOffsets() {
         return false;

@@ -36,9 +36,9 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         askAboutLosses(check, partialInputs());
         ask(
                 check,
-                inputsThatHideLosses(),
+                compactedStreams(),
                 "compaction may have removed records of ",
-                " before the shadow read them, since such gaps look like the markers of transactions. Grant DESCRIBE_CONFIGS on a topic that is not compacted, or check the shadow with compare");
+                " before the shadow read them. Check it with compare, or start it from a new savepoint");
         ask(
                 check,
                 Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
@@ -117,16 +117,19 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         || OwnTopics.isRepartition(shadow.id(), topic));
     }
 
-    private Set<String> inputsThatHideLosses() {
+    /** Live tasks take their gaps for markers, and the checks of other gaps may not have finished. */
+    private Set<String> compactedStreams() {
         InputReaders readers = InputReaders.in(own.stores(), Map.of());
         Set<TopicPartition> ofStreams = shadow.application.partitionsOf(Sets.filter(
                 record.inputs(),
                 topic -> !readers.storesOn(topic, InputUse.RECORDS).isEmpty()));
         return RetainedInput.from(
                         shadow.application.log(),
-                        ofStreams.isEmpty() ? Map.of() : shadow.topics().startOffsets(ofStreams))
+                        Maps.toMap(
+                                ofStreams,
+                                input -> record.beginning().inputOffsets().getOrDefault(input, 0L)))
                 .stream()
-                .filter(RetainedInput::mayLackRecordsAmongMarkers)
+                .filter(RetainedInput::mayLackRecords)
                 .map(input -> input.partition().topic())
                 .collect(Collectors.toSet());
     }

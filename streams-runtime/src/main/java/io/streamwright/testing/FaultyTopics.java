@@ -240,6 +240,11 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
+        return topics.intactEndOffset(partition, startOffset, endOffset);
+    }
+
+    @Override
     public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
         return topics.compactedOffsets(partitions);
     }

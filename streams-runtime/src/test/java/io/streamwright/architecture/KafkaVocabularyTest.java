@@ -41,8 +41,9 @@ final class KafkaVocabularyTest {
     @ArchTest
     static final ArchRule everyClass_usesOnlyWhatKafkaPublishes = classes()
             .that()
-            // Exempt: no published API writes a commit marker. It reports a client whose internals have changed.
-            .haveNameNotMatching("io\\.streamwright\\.log\\.kafka\\.EndMarkers(\\$.*)?")
+            // Exempt: no published API writes or shows a marker. Callers cope with a client whose internals have
+            // changed.
+            .haveNameNotMatching("io\\.streamwright\\.log\\.kafka\\.(EndMarkers|LeaderRequests|RawFetch)(\\$.*)?")
             .should(Violations.noneOf("use only what kafka-clients publishes", KafkaVocabularyTest::internalsUsed));
 
     private static Stream<String> internalsUsed(JavaClass type) {

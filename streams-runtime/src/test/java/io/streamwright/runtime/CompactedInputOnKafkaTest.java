@@ -57,28 +57,32 @@ final class CompactedInputOnKafkaTest {
         createInputAndRun("compact");
         compactARecordWithinATransaction();
 
-        assertThat(warningsOfARun(hidesSettings)).singleElement().asString().contains("without a record", "[texts]");
+        assertThat(warningsOfARun(hidesSettings))
+                .singleElement()
+                .asString()
+                .contains("may have removed, so", "[texts]");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void manyIntactTransactionsPrecedeTheCompactedRecord_warns(boolean hidesSettings) throws InterruptedException {
+    @Test
+    void settingsAreHiddenAndManyIntactRecordsPrecedeTheCompactedOne_warns() throws InterruptedException {
         createInputAndRun("compact");
-        IntStream.range(0, 40).forEach(number -> commit("intact" + number));
+        commit(IntStream.range(0, 25_000).mapToObj(number -> "intact" + number).toArray(String[]::new));
+        IntStream.range(0, 40).forEach(number -> commit("single" + number));
         compactARecordWithinATransaction();
 
-        assertThat(warningsOfARun(hidesSettings)).singleElement().asString().contains("without a record", "[texts]");
+        assertThat(warningsOfARun(true)).singleElement().asString().contains("may have removed, so", "[texts]");
     }
 
     @Test
     void compactionIsSwitchedOffAfterItHasRemovedARecord_warns() throws InterruptedException {
         createInputAndRun("compact");
+        IntStream.range(0, 40).forEach(number -> commit("intact" + number));
         compactARecordWithinATransaction();
         LogTopics topics = harness.log().topics();
         topics.alterConfig(in, Map.of("cleanup.policy", "delete", "retention.ms", "-1"), Set.of());
         await().until(() -> topics.effectiveConfig(in).orElseThrow().get("cleanup.policy"), "delete"::equals);
 
-        assertThat(warningsOfARun(false)).singleElement().asString().contains("without a record", "[texts]");
+        assertThat(warningsOfARun(false)).singleElement().asString().contains("may have removed, so", "[texts]");
     }
 
     @ParameterizedTest

@@ -60,6 +60,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -92,6 +93,7 @@ final class CompactedInputTest {
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
     private final ManualClock clock = new ManualClock();
+    private final AtomicInteger searches = new AtomicInteger();
 
     private final LogProvider likeKafka =
             Proxies.<LogProvider, LogClient>mapping(LogProvider.class, Logs.installed(), "open", this::cleaned);
@@ -104,6 +106,7 @@ final class CompactedInputTest {
     private Topology topology;
     private int savepoints;
     private volatile boolean failsChecks;
+    private boolean showsBatches = true;
 
     @BeforeEach
     void writeInput() {
@@ -232,13 +235,10 @@ final class CompactedInputTest {
 
         removed.addAll(Set.of(2L, 4L));
 
-        assertThat(tool().restore(backup, OVERWRITING.dryRun()))
-                .as("the gaps may be those of transactions")
-                .anyMatch(line -> line.startsWith("WARNING: input in"));
-        ofCommands =
-                changing("stableOffsets", (partition, end) -> partition.topic().equals("in") ? (Long) end - 1 : end);
         assertAsks(backup);
         ofCommands = RestrictedLog.withUsualAcls("app").around(likeKafka);
+        assertAsks(backup);
+        showsBatches = false;
         assertThat(tool().restore(backup, OVERWRITING)).anyMatch(line -> line.startsWith("WARNING: input in"));
         harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("in", 0), 1L));
         assertThat(resetNotes()).anyMatch(line -> line.contains("input in has lost records to retention"));
@@ -312,19 +312,28 @@ final class CompactedInputTest {
         assertThat(total("out")).isEqualTo("121");
     }
 
-    @Test
-    void settingsAreHidden_markersAreOnlyADoubt() {
-        LogClient log = RestrictedLog.withUsualAcls("app").around(harness.log());
+    @ParameterizedTest
+    @ValueSource(strings = {"compact", "delete", "hidden"})
+    void commandChecksAStream_reportsRemovedRecordsAndNoMarkers(String policy) {
+        LogClient log = withPolicy(policy);
         var readers = new InputReaders(ImmutableTable.of("in", "sum", InputUse.RECORDS));
         Map<TopicPartition, Long> start = Map.of(new TopicPartition("in", 0), 0L);
+        assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
+                .isEmpty();
+
+        compactStream("60000");
 
         assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
                 .map(InputLoss::isLikely)
-                .containsExactly(false);
-        removed.add(0L);
-        assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
-                .map(InputLoss::isLikely)
                 .containsExactly(true);
+    }
+
+    private LogClient withPolicy(String policy) {
+        if (policy.equals("hidden")) {
+            return RestrictedLog.withUsualAcls("app").around(harness.log());
+        }
+        harness.log().topics().alterConfig("in", Map.of("cleanup.policy", policy), Set.of());
+        return harness.log();
     }
 
     @ParameterizedTest
@@ -395,40 +404,29 @@ final class CompactedInputTest {
         assertThat(warningsAtGap(harness.log(), 0)).singleElement().asString().contains("tombstones", "[sum, table]");
     }
 
+    /** The compaction lag proves nothing either: it can have changed, and it does not protect a backfill. */
     @ParameterizedTest
-    @CsvSource({
-        "compact,true,1,0",
-        "compact,false,1,1",
-        "compact,true,99,1",
-        "delete,false,1,0",
-        "delete,false,99,1",
-        "delete,true,99,0"
-    })
-    void streamHasMetAGap_warnsUnlessMarkersExplainIt(String policy, boolean hasMarkers, long ageMs, int warnings) {
+    @CsvSource({"compact,1", "compact,99000", "delete,1", "delete,99000", "hidden,1", "hidden,99000"})
+    void streamHasMetAGap_warnsOfRemovedRecordsAndNoMarkers(String policy, long ageMs) {
         topology = sumOfStream();
-        harness.log()
-                .topics()
-                .alterConfig("in", Map.of("cleanup.policy", policy, "delete.retention.ms", "50"), Set.of());
-        LogClient log = changing(
-                harness.log(), "stableOffsets|endOffsets", (partition, end) -> hasMarkers ? end : (Long) end - 1);
+        harness.log().topics().alterConfig("in", Map.of("min.compaction.lag.ms", "1000"), Set.of());
+        LogClient log = withPolicy(policy);
+        assertThat(warningsAtGap(log, ageMs)).isEmpty();
 
-        assertThat(warningsAtGap(log, ageMs)).hasSize(warnings);
+        compactStream("60000");
+
+        assertThat(warningsAtGap(log, ageMs)).singleElement().asString().contains("without a record", "[sum]");
     }
 
-    /** The cleaner compares its lag with the records' timestamps, which are 0 here. A backfill can be compacted at once. */
-    @ParameterizedTest
-    @CsvSource({"false,1000,1", "false,999,0", "true,1000,0"})
-    void readerIsWithinTheCompactionLag_warnsOfAGapAmongOldRecordsWithoutMarkers(
-            boolean hasMarkers, long nowMs, int warnings) {
+    @Test
+    void logCannotShowBatches_warnsThatAGapMayBeAMarker() {
         topology = sumOfStream();
-        harness.log()
-                .topics()
-                .alterConfig("in", Map.of("min.compaction.lag.ms", "1000", "delete.retention.ms", "60000"), Set.of());
-        clock.setMs(nowMs);
-        LogClient log = changing(
-                harness.log(), "stableOffsets|endOffsets", (partition, end) -> hasMarkers ? end : (Long) end - 1);
+        showsBatches = false;
 
-        assertThat(warningsAtGap(log, 1)).hasSize(warnings);
+        assertThat(warningsAtGap(withPolicy("delete"), 1))
+                .singleElement()
+                .asString()
+                .contains("unless they are markers");
     }
 
     @Test
@@ -460,38 +458,17 @@ final class CompactedInputTest {
     }
 
     @Test
-    void compactionWasSwitchedOff_commandsDoubtGapsThatNoMarkerExplains() {
-        harness.log().topics().alterConfig("in", Map.of("cleanup.policy", "delete"), Set.of());
-        var readers = new InputReaders(ImmutableTable.of("in", "sum", InputUse.RECORDS));
-        Map<TopicPartition, Long> start = Map.of(new TopicPartition("in", 0), 0L);
-        LogClient withoutMarker =
-                changing(harness.log(), "stableOffsets|endOffsets", (partition, end) -> (Long) end - 1);
-
-        assertThat(RetainedInput.losses(harness.log(), start, readers, RetainedInput.State.EMPTY))
-                .isEmpty();
-        assertThat(RetainedInput.losses(withoutMarker, start, readers, RetainedInput.State.EMPTY))
-                .map(InputLoss::isLikely)
-                .containsExactly(false);
-    }
-
-    @Test
-    void tasksStayBehindOnAnUncompactedTopic_eachPartitionIsSearchedOnce() {
+    void tasksStayBehindOnAnUncompactedTopic_onlyAnEarlierGapIsSearchedAgain() {
         topology = sumOfStream();
         harness.log()
                 .topics()
                 .alterConfig("in", Map.of("cleanup.policy", "delete", "delete.retention.ms", "3600000"), Set.of());
-        harness.log().topics().growTo("in", 2);
-        var searches = new AtomicInteger();
-        LogClient log = Proxies.around(LogClient.class, cleaned(harness.log()), (method, arguments, call) -> {
-            searches.addAndGet(method.equals("findsRemovedOffsets") ? 1 : 0);
-            return call.get();
-        });
-        InputWatch watch = watch(log, Runnable::run);
+        InputWatch watch = watch(harness.log(), Runnable::run);
 
-        watch.found(gap(0, 1, 60_000, true));
-        clock.advanceMs(60_000);
-        watch.found(gap(0, 3, 60_000, true));
-        watch.found(gap(1, 1, 60_000, true));
+        for (long offset : List.of(1L, 3L, 0L)) {
+            watch.found(gap(0, offset, 60_000, true));
+            clock.advanceMs(60_000);
+        }
 
         assertThat(searches).hasValue(2);
     }
@@ -505,13 +482,6 @@ final class CompactedInputTest {
     }
 
     @Test
-    void transactionalStreamIsCompactedWithinDeleteRetention_warns() {
-        compactStream("60000");
-
-        assertThat(warningsAtGap(harness.log(), 1)).singleElement().asString().contains("without a record", "[sum]");
-    }
-
-    @Test
     void keyRepeatsAcrossAWideGap_isNoLoss() {
         harness.write("in", "ann", "1");
         compactStream("60000");
@@ -520,48 +490,72 @@ final class CompactedInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,60000,1", "true,60000,0", "true,1,1"})
-    void liveReaderMeetsAGapAndCloses_warnsUnlessItCountsAsAMarker(
-            boolean hasMarkers, String deleteRetentionMs, int warnings) {
+    @CsvSource({"false,60000,without a record", "true,60000,would not notice", "true,1,without a record"})
+    void liveReaderMeetsAGapAndCloses_warnsOfTheLossOrTheRisk(
+            boolean hasMarkers, String deleteRetentionMs, String warning) {
         compactStream(deleteRetentionMs);
         InputWatch watch = watch(harness.log(), Runnable::run);
         watch.found(gap(0, 5, 0, true)); // harmless, and begins a pause
-        watch.found(gap(0, 1, 1, hasMarkers));
 
-        assertThat(Warnings.of(InputWatch.class, watch::close))
-                .hasSize(warnings)
-                .allMatch(line -> line.contains("[sum]"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"stream,compact,0,1", "stream,compact,5000,0", "stream,delete,0,0", "table,compact,0,0"})
-    void liveReaderOfTransactions_saysOnceIfCompactionCouldHarmItUnnoticed(
-            String reader, String policy, String lagMs, int notices) {
-        topology = reader.equals("stream") ? sumOfStream() : sumOfTable("none");
-        harness.write("in", "ann", "1");
-        harness.log()
-                .topics()
-                .alterConfig(
-                        "in",
-                        Map.of(
-                                "cleanup.policy",
-                                policy,
-                                "min.compaction.lag.ms",
-                                lagMs,
-                                "delete.retention.ms",
-                                "60000"),
-                        Set.of());
-        InputWatch watch = watch(harness.log(), Runnable::run);
-
-        List<String> logged = Warnings.infoOf(InputWatch.class, any -> {
-            watch.found(gap(0, 1, 1, true));
-            watch.found(gap(0, 3, 1, false));
+        List<String> warnings = Warnings.of(InputWatch.class, () -> {
+            watch.found(gap(0, 1, 1, hasMarkers));
             watch.close();
         });
 
-        assertThat(logged)
-                .hasSize(notices)
-                .allSatisfy(line -> assertThat(line).contains("input in", "[sum]", "min.compaction.lag.ms"));
+        assertThat(warnings).singleElement().asString().contains(warning, "[sum]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stream,compact,0,0,1",
+        "stream,compact,6000,1000,0",
+        "stream,compact,6000,1001,1",
+        "stream,hidden,6000,0,1",
+        "stream,delete,0,0,0",
+        "table,compact,0,0,0"
+    })
+    void liveReaderOfTransactions_warnsOnceIfCompactionCouldHarmItUnnoticed(
+            String reader, String policy, String lagMs, long recordAgeMs, int warnings) {
+        topology = reader.equals("stream") ? sumOfStream() : sumOfTable("none");
+        harness.log()
+                .topics()
+                .alterConfig("in", Map.of("min.compaction.lag.ms", lagMs, "delete.retention.ms", "60000"), Set.of());
+        InputWatch watch = watch(withPolicy(policy), Runnable::run);
+        var gap = new OffsetGap(new TopicPartition("in", 0), 3, 1, recordAgeMs, true, Optional.empty());
+
+        assertThat(Warnings.of(InputWatch.class, () -> List.of(gap, gap, gap).forEach(watch::found)))
+                .hasSize(warnings)
+                .allSatisfy(line -> assertThat(line).contains("[sum] need each record of in", "min.compaction.lag.ms"));
+    }
+
+    @Test
+    void compactionIsSwitchedOnUnderALiveReader_warnsWithinMinutes() {
+        topology = sumOfStream();
+        harness.log().topics().alterConfig("in", Map.of("delete.retention.ms", "60000"), Set.of());
+        InputWatch watch = watch(withPolicy("delete"), Runnable::run);
+        OffsetGap live = gap(0, 3, 1, true);
+        watch.found(live);
+
+        withPolicy("compact");
+        clock.advanceMs(300_000);
+
+        assertThat(Warnings.of(InputWatch.class, () -> List.of(live, live).forEach(watch::found)))
+                .singleElement()
+                .asString()
+                .contains("would not notice");
+    }
+
+    @Test
+    void anotherPartitionWasChecked_firstGapOfALiveReaderIsCheckedToo() {
+        compactStream("60000");
+        harness.log().topics().growTo("in", 2);
+        InputWatch watch = watch(harness.log(), Runnable::run);
+        watch.found(gap(1, 1, 1, true));
+
+        assertThat(Warnings.of(InputWatch.class, () -> watch.found(gap(0, 1, 1, true))))
+                .singleElement()
+                .asString()
+                .contains("without a record");
     }
 
     @Test
@@ -603,7 +597,7 @@ final class CompactedInputTest {
             check.run();
         });
         for (long offset : List.of(1L, 3L)) {
-            watch.found(new OffsetGap(new TopicPartition("rows", 0), offset, 1, false, Optional.empty()));
+            watch.found(new OffsetGap(new TopicPartition("rows", 0), offset, 1, 1, false, Optional.empty()));
         }
 
         watch.close();
@@ -645,7 +639,7 @@ final class CompactedInputTest {
     }
 
     private static OffsetGap gap(int partition, long offset, long ageMs, boolean hasMarkers) {
-        return new OffsetGap(new TopicPartition("in", partition), offset, ageMs, hasMarkers, Optional.empty());
+        return new OffsetGap(new TopicPartition("in", partition), offset, ageMs, ageMs, hasMarkers, Optional.empty());
     }
 
     private InputWatch watch(LogClient log, Executor background) {
@@ -739,7 +733,7 @@ final class CompactedInputTest {
     private LogClient cleaned(LogClient log) {
         return Proxies.around(
                 LogClient.class,
-                withFailingChecks(withEmpty(log, "tombstoneHorizons", "compactedOffsets")),
+                withFailingChecks(withSearch(withEmpty(log, "tombstoneHorizons", "compactedOffsets"))),
                 (method, arguments, call) -> switch (method) {
                     case "forBookkeeping" -> cleaned((LogClient) call.get());
                     case "openReader" ->
@@ -752,6 +746,20 @@ final class CompactedInputTest {
                                         .toList());
                     default -> call.get();
                 });
+    }
+
+    private LogClient withSearch(LogClient log) {
+        Proxies.Interceptor search = (method, arguments, call) -> method.equals("intactEndOffset") && showsBatches
+                ? search((long) arguments[1], (long) arguments[2])
+                : call.get();
+        return Proxies.<LogClient, LogTopics>mapping(
+                LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, search));
+    }
+
+    private OptionalLong search(long startOffset, long endOffset) {
+        searches.incrementAndGet();
+        return OptionalLong.of(
+                removed.stream().filter(offset -> offset >= startOffset).reduce(endOffset, Math::min));
     }
 
     private LogClient withFailingChecks(LogClient log) {

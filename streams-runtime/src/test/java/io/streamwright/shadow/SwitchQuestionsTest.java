@@ -337,46 +337,49 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertAsks("partial-state", "may lack records of [in]");
     }
 
-    @Test
-    void cleanerHasPassedAnInputWithTransactions_asks() {
-        inputSettings = Map.of("cleanup.policy", "compact");
+    @ParameterizedTest
+    @ValueSource(strings = {"compact", "delete"})
+    void inputWithTransactionsIsCompacted_asksOnlyAboutRecordsSinceTheSavepoint(String presentPolicy) {
+        inputSettings = Map.of("cleanup.policy", presentPolicy);
         startOriginal(sums(in -> in), 1);
+        compactReadRecords();
         restore(save());
         startShadow(sums(in -> in));
         assertThat(tool().plan()).contains("retire app");
 
-        topicsOfTool = topics -> Proxies.around(
-                LogTopics.class,
-                topics,
-                (method, arguments, call) -> method.equals("compactedOffsets")
-                        ? topics.endOffsets(original.committedOffsets().keySet())
-                        : call.get());
+        compactReadRecords();
 
         assertAsks("partial-state", "compaction may have removed records of [in]");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void settingsOfALongInputWithTransactionsAreHidden_asksUnlessAKeyRepeats(boolean repeats) {
+    private void compactReadRecords() {
+        produce(100);
+        produce(10);
+        original.runFor(5_000);
+        original.committedOffsets().keySet().stream()
+                .map(original.cluster()::partition)
+                .forEach(input -> input.clean(input.endOffset(), false));
+    }
+
+    @Test
+    void settingsOfALongInputWithTransactionsAreHidden_asksOnlyOnceARecordIsRemoved() {
         Consumer<StreamsBuilder> code = sums(in -> in.filter((key, value) -> value > 0));
         startOriginal(code);
         original.write(IntStream.range(0, 42_000)
-                .mapToObj(key -> new ProducerRecord<>("in", null, 1L, "key" + (repeats ? key % 100 : key), 0L))
+                .mapToObj(key -> new ProducerRecord<>("in", null, 1L, "key" + key, 0L))
                 .toList());
         original.runFor(10_000);
-        restore(save());
         startShadow(code);
         topicsOfTool = topics -> Proxies.around(
                 LogTopics.class,
                 topics,
                 (method, arguments, call) ->
                         method.equals("effectiveConfig") && arguments[0].equals("in") ? Optional.empty() : call.get());
+        assertThat(tool().plan()).contains("retire app");
 
-        if (repeats) {
-            assertThat(tool().plan()).contains("retire app");
-        } else {
-            assertAsks("partial-state", "Grant DESCRIBE_CONFIGS");
-        }
+        compactReadRecords();
+
+        assertAsks("partial-state", "compaction may have removed records of [in]");
     }
 
     @Test

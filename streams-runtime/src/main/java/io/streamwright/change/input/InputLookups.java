@@ -1,7 +1,6 @@
 package io.streamwright.change.input;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
@@ -26,16 +25,15 @@ final class InputLookups {
     private final Map<TopicPartition, Long> stableOffsets;
     private final Supplier<Map<TopicPartition, Long>> compactedOffsets;
     private final Supplier<Map<TopicPartition, Long>> tombstoneHorizons;
-    private final Supplier<Set<TopicPartition>> inTransaction;
     private final Map<String, Optional<Map<String, String>>> settings = new HashMap<>();
-    private final Set<TopicPartition> searched;
+    private final Map<TopicPartition, Long> searched;
 
     /**
      * Looks up the bounds at once, and the rest on demand.
      *
-     * @param searched the partitions that {@link #isFirstSearchOf} has had
+     * @param searched what {@link #needsSearch} remembers
      */
-    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Set<TopicPartition> searched) {
+    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Map<TopicPartition, Long> searched) {
         this.searched = searched;
         LogTopics topics = log.topics();
         this.log = log;
@@ -44,13 +42,6 @@ final class InputLookups {
         this.stableOffsets = topics.stableOffsets(partitions);
         this.compactedOffsets = Suppliers.memoize(() -> topics.compactedOffsets(partitions));
         this.tombstoneHorizons = Suppliers.memoize(() -> topics.tombstoneHorizons(partitions));
-        this.inTransaction = Suppliers.memoize(() -> {
-            Map<TopicPartition, Long> ends = topics.endOffsets(partitions); // first, or any new record would count
-            return Maps.filterEntries(
-                            topics.stableOffsets(partitions),
-                            stable -> stable.getValue() < Objects.requireNonNull(ends.get(stable.getKey())))
-                    .keySet();
-        });
     }
 
     LogClient log() {
@@ -77,13 +68,15 @@ final class InputLookups {
         return Optional.ofNullable(tombstoneHorizons.get().get(partition));
     }
 
-    /** Returns true once for each partition, since a topic that is not compacted loses no further record. */
-    boolean isFirstSearchOf(TopicPartition partition) {
-        return searched.add(partition);
-    }
-
-    boolean hasOpenTransaction(TopicPartition partition) {
-        return inTransaction.get().contains(partition);
+    /** Returns false if an earlier search has covered the offset, since a topic that is not compacted loses no further record. */
+    boolean needsSearch(TopicPartition partition, long offset) {
+        if (mayBeCompacted(partition.topic())) {
+            searched.remove(partition);
+            return true;
+        }
+        boolean isNew = offset < searched.getOrDefault(partition, Long.MAX_VALUE);
+        searched.merge(partition, offset, Math::min);
+        return isNew;
     }
 
     /** Returns nothing if the settings are hidden. */

@@ -1,7 +1,5 @@
 package io.streamwright.change.input;
 
-import static io.streamwright.change.input.RetainedInput.LIVE_MS;
-
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
@@ -13,6 +11,7 @@ import io.streamwright.task.input.GapChecks;
 import io.streamwright.task.input.OffsetGap;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +42,21 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rule: compaction can have cost a task something only where the task has met an {@link OffsetGap}.</b> So tasks report their gaps,
  * and {@link RetainedInput} judges them in the background. The cleaner works from the start, so a reader's first gap stands for its later ones.
  *
+ * <p>A live reader of transactions meets a gap in each batch, and checking those would read its input twice. They count as markers, with a
+ * warning unless the topic's settings keep the cleaner away.
+ *
  * <p>Thread-safe: one check runs at a time, under a lock that only background threads take.
  */
 public final class InputWatch implements GapChecks {
     private static final Logger LOG = LoggerFactory.getLogger(InputWatch.class);
     private static final long MIN_PAUSE_MS = 10_000;
     private static final long CLOSE_WAIT_MS = 5_000;
+
+    /** The lag below which a reader is live, unless it is overdue. */
+    private static final long LIVE_MS = 5_000;
+
+    /** After this time, a live reader's gap is checked too, since the topic's settings can change. */
+    private static final long POLICY_MAX_AGE_MS = 300_000;
 
     /** A check can read a whole partition, so the next one for the same reader waits this many times as long. */
     private static final int PAUSE_FACTOR = 20;
@@ -69,14 +77,13 @@ public final class InputWatch implements GapChecks {
     /** The first gap of each reader that waits or is being checked. */
     private final Map<Reader, OffsetGap> pending = new ConcurrentHashMap<>();
 
-    private final Map<String, Long> liveMsByTopic = new ConcurrentHashMap<>();
-    private final Set<String> uncompactedTopics = ConcurrentHashMap.newKeySet();
+    private final Map<Reader, Policy> checked = new ConcurrentHashMap<>();
+    private final Set<String> unprotectedTopics = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
     // Guarded by this.
     private final Set<String> reported = new HashSet<>();
-    private final Set<String> unprotectedTopics = new HashSet<>();
-    private final Set<TopicPartition> searched = new HashSet<>();
+    private final Map<TopicPartition, Long> searched = new HashMap<>();
 
     /**
      * Takes a supplier of the present readers, since a pattern can match further topics.
@@ -99,32 +106,54 @@ public final class InputWatch implements GapChecks {
 
     @Override
     public void found(OffsetGap gap) {
-        String topic = gap.partition().topic();
-
-        var reader = new Reader(gap.partition(), gap.load().isPresent());
-        if (!isMarker(gap, 0)
-                && !ignoredTopics.contains(topic)
+        var reader = Reader.of(gap);
+        Policy policy = checked.get(reader);
+        if (policy != null && clock.monotonicMs() - policy.readMs < POLICY_MAX_AGE_MS && isLive(gap)) {
+            warnIfUnprotected(gap, policy);
+        } else if (!ignoredTopics.contains(gap.partition().topic())
                 && waiting.merge(reader, gap, EARLIER).equals(gap)) {
             pending.compute(reader, (any, first) -> first == null ? waiting.get(reader) : EARLIER.apply(first, gap));
             poll();
         }
     }
 
-    /** Takes the lag to allow until the first check has looked up the topic's settings. */
-    private boolean isMarker(OffsetGap gap, long assumedLiveMs) {
-        return gap.hasMarkers()
-                && gap.ageMs() < liveMsByTopic.getOrDefault(gap.partition().topic(), assumedLiveMs);
+    private boolean isLive(OffsetGap gap) {
+        Policy policy = checked.get(Reader.of(gap));
+        return gap.hasMarkers() && gap.ageMs() < (policy == null ? LIVE_MS : Math.min(LIVE_MS, policy.overdueMs));
+    }
+
+    /** The first check of a partition that is not compacted finds all that it has ever lost. */
+    private boolean mayBeNewLoss(OffsetGap gap) {
+        Policy policy = checked.get(Reader.of(gap));
+        return policy == null || policy.mayBeCompacted;
+    }
+
+    /** The cleaner compares its lag with the records' timestamps, so that lag does not protect old records. */
+    private void warnIfUnprotected(OffsetGap gap, Policy policy) {
+        String topic = gap.partition().topic();
+        if (policy.mayBeCompacted
+                && !policy.storesOfStream.isEmpty()
+                && gap.recordAgeMs() + LIVE_MS > policy.compactionLagMs
+                && unprotectedTopics.add(topic)) {
+            LOG.warn(
+                    "stores {} need each record of {}, which is written in transactions and may be compacted. A task that is less than {} ms"
+                            + " behind would not notice a record that compaction removes unread. Raise the topic's min.compaction.lag.ms above"
+                            + " the age that its records have when they are read, or grant DESCRIBE_CONFIGS if it is not compacted (logged once)",
+                    policy.storesOfStream,
+                    topic,
+                    LIVE_MS);
+        }
     }
 
     /** Leaves the metadata of ordinary inputs as it is: that of a live reader, and of a topic that is known not to be compacted. */
     @Override
     public List<OffsetGap> pendingIn(TopicPartition partition) {
-        if (pending.isEmpty() || uncompactedTopics.contains(partition.topic())) {
+        if (pending.isEmpty()) {
             return List.of();
         }
         return Stream.of(false, true)
                 .flatMap(isLoading -> Stream.ofNullable(pending.get(new Reader(partition, isLoading))))
-                .filter(gap -> !isMarker(gap, LIVE_MS))
+                .filter(gap -> mayBeNewLoss(gap) && !isLive(gap))
                 .toList();
     }
 
@@ -177,7 +206,7 @@ public final class InputWatch implements GapChecks {
     private Map<TopicPartition, Long> unchecked() {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         pending.values().stream()
-                .filter(gap -> !uncompactedTopics.contains(gap.partition().topic()))
+                .filter(this::mayBeNewLoss)
                 .forEach(gap -> offsets.merge(gap.partition(), gap.offset(), Math::min));
         return offsets;
     }
@@ -207,8 +236,13 @@ public final class InputWatch implements GapChecks {
         try {
             var lookups = new InputLookups(
                     log, clock, due.stream().map(Reader::partition).collect(ImmutableSet.toImmutableSet()), searched);
-            liveMsByTopic.put(topic, Math.min(LIVE_MS, lookups.overdueMs(topic)));
-            noteIfUnprotected(topic, lookups, present);
+            var policy = new Policy(
+                    clock.monotonicMs(),
+                    lookups.mayBeCompacted(topic),
+                    lookups.overdueMs(topic),
+                    lookups.setting(topic, TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
+                            .orElse(0L),
+                    present.storesOfStream(topic));
             inCheck.forEach((reader, gap) -> {
                 List<InputLoss> losses = present.lossesAt(gap, lookups);
                 losses.forEach(loss -> warn(loss, reader));
@@ -216,42 +250,15 @@ public final class InputWatch implements GapChecks {
                     losses.forEach(onMissed);
                 }
                 inCheck.remove(reader);
-                pending.compute(reader, (any, checked) -> waiting.get(reader));
+                checked.put(reader, policy);
+                pending.compute(reader, (any, done) -> waiting.get(reader));
             });
-            if (lookups.mayBeCompacted(topic)) {
-                uncompactedTopics.remove(topic);
-                searched.removeIf(partition -> partition.topic().equals(topic));
-            } else {
-                uncompactedTopics.add(topic);
-            }
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.debug("topic {} is checked for lost records later", topic, failure);
-            searched.removeIf(partition -> partition.topic().equals(topic));
+            inCheck.keySet().forEach(reader -> searched.remove(reader.partition));
         } finally {
             inCheck.forEach(
                     (reader, gap) -> waiting.merge(reader, gap, (later, failed) -> EARLIER.apply(failed, later)));
-        }
-    }
-
-    /**
-     * Says if the cleaner may overtake a live reader, whose gaps count as markers. A later check could not tell whether a record was removed
-     * before or after it was read. It is no warning, since these are Kafka's defaults and nothing points to a loss.
-     */
-    private void noteIfUnprotected(String topic, InputLookups lookups, LiveReaders present) {
-        Set<String> stores = present.storesOfStream(topic);
-        if (!stores.isEmpty()
-                && lookups.mayBeCompacted(topic)
-                && lookups.setting(topic, TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
-                        .filter(lagMs -> lagMs < LIVE_MS)
-                        .isPresent()
-                && unprotectedTopics.add(topic)) {
-            LOG.info(
-                    "input {} is compacted, and stores {} need each of its records. If it is written in transactions, a task that is"
-                            + " less than {} ms behind does not notice a record that compaction removes unread. Raise the topic's"
-                            + " min.compaction.lag.ms to rule that out (logged once)",
-                    topic,
-                    stores,
-                    LIVE_MS);
         }
     }
 
@@ -267,10 +274,18 @@ public final class InputWatch implements GapChecks {
         }
     }
 
+    /** What a reader's last check has learnt about its topic. */
+    private record Policy(
+            long readMs, boolean mayBeCompacted, long overdueMs, long compactionLagMs, Set<String> storesOfStream) {}
+
     /** The processing of a partition, or the loading of a store from it. */
     private record Reader(TopicPartition partition, boolean isLoading) {
         static final Comparator<Reader> ORDER = Comparator.<Reader, String>comparing(reader -> reader.partition.topic())
                 .thenComparingInt(reader -> reader.partition.partition())
                 .thenComparing(Reader::isLoading);
+
+        static Reader of(OffsetGap gap) {
+            return new Reader(gap.partition(), gap.load().isPresent());
+        }
     }
 }

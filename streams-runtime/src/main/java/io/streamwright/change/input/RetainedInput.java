@@ -12,10 +12,12 @@ import io.streamwright.task.input.OffsetGap;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -33,23 +35,22 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * <ul>
  * <li>Retention moves the start offset. Compaction does not, and leaves offsets without a record. So do transactions, whose markers
- * a consumer cannot see.
+ * a consumer cannot see. The log {@linkplain io.streamwright.log.LogTopics#intactEndOffset tells the two apart}, or else each gap is suspect.
  * <li>The cleaner compacts a prefix, and leaves each key in it once. So it has not passed a record whose key also occurs before.
  * <li>It removes a record only for a later one in that prefix, which costs a table nothing.
  * <li>It removes a tombstone after the key's older records, and {@code delete.retention.ms} after it first kept it (KIP-534). So a
  * table has missed no deletion if each of its keys still has a record.
  * </ul>
  *
- * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and are never required.
+ * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and never rule one out.
  */
 public final class RetainedInput {
-    /** A reader of transactions meets a gap in each batch. Below this lag, those count as markers unless it is overdue. */
-    static final long LIVE_MS = 5_000;
-
-    /** How far to search on each side of an offset for a repeated key, and for a gap that could only raise a doubt. */
+    /** How far to search on each side of an offset for a repeated key, and how far a command searches a stream without a suspicion. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
     private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
+    private static final String MAY_BE_MARKERS =
+            " (unless they are markers of transactions, which only Kafka's own admin client with READ on the topic can tell)";
     private static final String LACKS_ROWS = "may have lost rows to compaction that a store is loaded from";
     private static final String LACKS_START = "has lost its first records, which a store is loaded from";
 
@@ -78,6 +79,9 @@ public final class RetainedInput {
         SOME
     }
 
+    /** An offset that compaction has removed or, without proof, may have. */
+    private record Removal(long offset, boolean isProven) {}
+
     RetainedInput(InputLookups lookups, TopicPartition partition, long offset) {
         this.lookups = lookups;
         this.partition = partition;
@@ -91,7 +95,7 @@ public final class RetainedInput {
         if (offsets.isEmpty()) {
             return List.of();
         }
-        var lookups = new InputLookups(log, Clock.system(), offsets.keySet(), new HashSet<>());
+        var lookups = new InputLookups(log, Clock.system(), offsets.keySet(), new HashMap<>());
         return offsets.keySet().stream()
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
                 .map(each -> new RetainedInput(lookups, each, requireNonNull(offsets.get(each))))
@@ -132,8 +136,11 @@ public final class RetainedInput {
                                 && (isCleanerKnown() || startOffset == 0)
                                 && missing == MissingKeys.SOME));
             }
-            if (!ofStreams.isEmpty() && mayLackRecords(state)) {
-                losses.add(loss(ofStreams, LACKS_RECORDS, isCompactionLikelyToHarm(readers, state)));
+            if (!ofStreams.isEmpty()) {
+                // The tasks search the rest of a long stream in the background.
+                removedRecord(isCleanerKnown() ? endOffset : offset + SAMPLE_OFFSETS, state)
+                        .ifPresent(removal ->
+                                losses.add(lossOfRecords(ofStreams, removal, isLikelyToHarm(removal, readers, state))));
             }
         } catch (AuthorizationException | OffsetOutOfRangeException unreadable) {
             losses.add(loss(all, "cannot be checked for lost records (" + unreadable.getMessage() + ")", false));
@@ -142,11 +149,8 @@ public final class RetainedInput {
     }
 
     private boolean mayLackTombstones(State state) {
-        if (state.equals(State.EMPTY) || offset >= endOffset) {
-            return false;
-        }
-        long horizon = tombstoneHorizon().orElseGet(this::cleanOffset);
-        return firstGap(offset, horizon) < horizon;
+        return !state.equals(State.EMPTY)
+                && removalIn(offset, tombstoneHorizon().orElse(endOffset)).isPresent();
     }
 
     /** Compares each table's keys with the input, which it gets after them. */
@@ -176,39 +180,25 @@ public final class RetainedInput {
         return sharesNoKey ? MissingKeys.UNKNOWN : MissingKeys.SOME;
     }
 
-    private boolean mayLackRecords(State state) {
-        if (offset >= endOffset) {
-            return false;
-        }
-        long limit = suspectEndOffset();
-        long gap = firstGap(offset, limit);
-        return gap < limit && mayHaveCompactedFrom(gap, cleanOffset(), state);
+    /** Returns the first removal from the offset on, unless the cleaner can have taken only markers and aborted records. */
+    private Optional<Removal> removedRecord(long to, State state) {
+        return removalIn(offset, to).filter(removal -> mayHaveCompactedFrom(removal.offset(), state));
     }
 
-    /** Returns the offset up to which a search for removed records is worth its cost. */
-    private long suspectEndOffset() {
-        return Math.min(cleanOffset(), isCleanerKnown() ? endOffset : offset + SAMPLE_OFFSETS);
-    }
-
-    /** Empty stores miss the whole past of a table too. Without the settings, a gap counts only if it is no marker. */
-    private boolean isCompactionLikelyToHarm(InputReaders readers, State state) {
-        if (state.equals(State.EMPTY)) {
-            return isCleanerKnown()
-                    || (offset == 0 && firstGap(0, 1) == 0)
-                    || (settings().isEmpty() && !hasTransactions());
-        }
-        // Transactions end with a marker. Their gaps prove nothing, unless the cleaner is known to have run.
-        return isCleanerKnown()
-                && (reportedCleanOffset().isPresent() || !endsWithMarker())
-                && !readers.storesOn(partition.topic(), InputUse.RECORDS).isEmpty()
-                && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
+    /** Empty stores miss the whole past of a table too. */
+    private boolean isLikelyToHarm(Removal removal, InputReaders readers, State state) {
+        return (state.equals(State.EMPTY)
+                        || !readers.storesOn(partition.topic(), InputUse.RECORDS)
+                                .isEmpty())
+                && (removal.isProven()
+                        || (isCleanerKnown() && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)));
     }
 
     /** Returns what stores miss that are loaded from the records below the offset, where later ones may have replaced them. */
     public Optional<InputLoss> lossBelow(Set<String> stores, State state) {
         if (offset < endOffset
-                && mayHaveCompactedFrom(offset, cleanOffset(), state)
-                && firstGap(startOffset, offset) < offset) {
+                && mayHaveCompactedFrom(offset, state)
+                && removalIn(startOffset, offset).isPresent()) {
             return Optional.of(loss(stores, LACKS_ROWS, isCleanerKnown()));
         }
         return startOffset > 0
@@ -216,45 +206,35 @@ public final class RetainedInput {
                 : Optional.empty();
     }
 
-    /**
-     * Returns whether compaction may have removed records among markers. A task cannot always tell: it takes its gaps for markers while
-     * it is live, and its search is bounded if the settings are hidden.
-     */
-    public boolean mayLackRecordsAmongMarkers() {
-        return offset < endOffset
-                && mayBeCompacted()
-                && hasTransactions()
-                && reportedCleanOffset()
-                        .map(clean -> clean > offset)
-                        .orElseGet(() -> cleanOffset() > offset + SAMPLE_OFFSETS || hasRemovedOffsets());
+    /** Returns whether compaction may have removed a record from the offset on, whether or not a task had read it. */
+    public boolean mayLackRecords() {
+        return removedRecord(endOffset, State.EMPTY).isPresent();
     }
 
     /** Returns what a task has probably missed that found no record at the offset. */
     List<InputLoss> lossesAtGap(OffsetGap gap, InputReaders readers, boolean isTable, State state) {
         List<InputLoss> losses = new ArrayList<>();
-        if (isTable && isOverdue(gap) && hasMissedDeletion(gap, state)) {
+        if (isTable && isOverdue(gap) && hasMissedDeletion(state)) {
             losses.add(loss(
                     readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
                     "may have lost unread tombstones to delete.retention.ms",
                     true));
         }
         Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
-        if (!ofStreams.isEmpty()
-                && isCleanerSuspected(gap)
-                && mayHaveCompactedFrom(offset, cleanerBound.get(), state)) {
-            losses.add(loss(ofStreams, LACKS_RECORDS, true));
+        if (!ofStreams.isEmpty() && lookups.needsSearch(partition, offset)) {
+            removedRecord(endOffset, state).ifPresent(removal -> losses.add(lossOfRecords(ofStreams, removal, true)));
         }
         return losses;
     }
 
-    private boolean hasMissedDeletion(OffsetGap gap, State state) {
+    private boolean hasMissedDeletion(State state) {
         boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
         if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
             return false;
         }
         // The task runs on, so its keys may come from beyond the former end.
         MissingKeys missing = missingKeys(state, () -> at(lookups.log(), partition, offset));
-        return missing == MissingKeys.UNKNOWN ? isCleanerSuspected(gap) : missing == MissingKeys.SOME;
+        return missing == MissingKeys.UNKNOWN ? mayLackTombstones(state) : missing == MissingKeys.SOME;
     }
 
     /** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
@@ -263,68 +243,46 @@ public final class RetainedInput {
             return Optional.of(new InputLoss(partition.topic(), stores, LACKS_START, true));
         }
         // An expired tombstone is a gap of its own, which the task has yet to meet.
-        return offset < endOffset && isCleanerSuspected(gap) && hasRecordIn(offset, cleanerBound.get())
+        return offset < endOffset
+                        && isPastCompactionLag(gap)
+                        && hasRecordIn(offset, cleanerBound.get())
+                        && removalIn(gap.offset(), offset).isPresent()
                 ? Optional.of(loss(stores, LACKS_ROWS, true))
                 : Optional.empty();
     }
 
-    /**
-     * Returns whether compaction is a plausible cause of a task's gap. Markers are the other cause, and every restart meets them. So
-     * among markers, it takes a topic that is known to be compacted, and an overdue reader or a gap that is wider than a marker.
-     * Otherwise it takes proof from the log, which holds whatever the topic's policy is now.
-     */
-    private boolean isCleanerSuspected(OffsetGap gap) {
-        if (reportedCleanOffset().isPresent()) {
-            return true;
+    /** Returns the first removal in a range of offsets, whatever the topic's policy is now. */
+    private Optional<Removal> removalIn(long from, long to) {
+        long first = Math.max(from, startOffset);
+        long limit = Math.min(to, endOffset);
+        // A short range costs less to search than the bound does.
+        if (limit - first > SAMPLE_OFFSETS || reportedCleanOffset().isPresent()) {
+            limit = Math.min(limit, cleanerBound.get());
         }
-        if (!(mayBeCompacted() || isOverdue(gap))) {
-            // Only a task that was behind when the policy changed can have lost a record.
-            return gap.ageMs() >= LIVE_MS && lookups.isFirstSearchOf(partition) && hasRemovedOffsets();
+        if (first >= limit) {
+            return Optional.empty();
         }
-        long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
-        if (gap.hasMarkers() || hasTransactions()) {
-            return (isCleanerKnown() && gap.ageMs() >= lagMs && (isOverdue(gap) || hasWideGap(gap.offset())))
-                    || hasRemovedOffsets();
-        }
-        return gap.ageMs() >= lagMs || isNextRecordAsOldAs(lagMs);
-    }
-
-    private boolean hasRemovedOffsets() {
-        return lookups.log()
-                .findsRemovedOffsets(partition, Math.max(offset, startOffset), suspectEndOffset(), endOffset);
+        OptionalLong intactEnd = lookups.log().topics().intactEndOffset(partition, first, limit);
+        long found = intactEnd.isPresent() ? intactEnd.getAsLong() : firstGap(first, limit);
+        return found < limit ? Optional.of(new Removal(found, intactEnd.isPresent())) : Optional.empty();
     }
 
     /** The cleaner compares its lag with the records' timestamps. So it can pass a backfill at once, however close its reader is. */
-    private boolean isNextRecordAsOldAs(long ageMs) {
+    private boolean isPastCompactionLag(OffsetGap gap) {
+        long lagMs = durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG);
+        if (gap.ageMs() >= lagMs || reportedCleanOffset().isPresent()) {
+            return true;
+        }
         var timestamp = new AtomicLong(Long.MAX_VALUE);
         scan(offset, endOffset, record -> {
             timestamp.set(record.timestamp());
             return false;
         });
-        return timestamp.get() <= lookups.nowMs() - ageMs;
+        return timestamp.get() <= lookups.nowMs() - lagMs;
     }
 
     private boolean isOverdue(OffsetGap gap) {
         return gap.ageMs() >= lookups.overdueMs(partition.topic());
-    }
-
-    /** Returns whether a record that the cleaner may have passed follows two offsets without one. The first may precede {@code from}. */
-    private boolean hasWideGap(long from) {
-        var next = new AtomicLong(from - 1);
-        return cleanerBound.get() > offset
-                && !scan(
-                        from - 1,
-                        cleanerBound.get(),
-                        record -> record.offset() - next.getAndSet(record.offset() + 1) <= 1);
-    }
-
-    /** Returns whether the partition ends with a marker, or has an open transaction. */
-    private boolean hasTransactions() {
-        return lookups.hasOpenTransaction(partition) || endsWithMarker();
-    }
-
-    private boolean endsWithMarker() {
-        return firstGap(endOffset - 1, endOffset) < endOffset;
     }
 
     private boolean hasRecordIn(long from, long to) {
@@ -332,7 +290,8 @@ public final class RetainedInput {
     }
 
     /** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */
-    private boolean mayHaveCompactedFrom(long from, long cleanOffset, State state) {
+    private boolean mayHaveCompactedFrom(long from, State state) {
+        long cleanOffset = cleanerBound.get();
         return hasRecordIn(from, cleanOffset)
                 || (from < tombstoneHorizon().orElse(cleanOffset) && mayHaveExpiredTombstones(state));
     }
@@ -343,11 +302,6 @@ public final class RetainedInput {
 
     private Optional<Long> tombstoneHorizon() {
         return lookups.tombstoneHorizon(partition);
-    }
-
-    /** Returns an offset that the cleaner has not passed. The policy may have changed, so it counts only if markers explain the gaps. */
-    private long cleanOffset() {
-        return reportedCleanOffset().isPresent() || mayBeCompacted() || !hasTransactions() ? cleanerBound.get() : 0;
     }
 
     /** Returns an offset that the cleaner has never passed. It keeps no record without a key. */
@@ -389,6 +343,11 @@ public final class RetainedInput {
 
     private Optional<Long> reportedCleanOffset() {
         return lookups.compactedOffset(partition);
+    }
+
+    private InputLoss lossOfRecords(Set<String> stores, Removal removal, boolean isLikely) {
+        boolean isOfCleaner = removal.isProven() || reportedCleanOffset().isPresent();
+        return new InputLoss(partition.topic(), stores, LACKS_RECORDS + (isOfCleaner ? "" : MAY_BE_MARKERS), isLikely);
     }
 
     private InputLoss loss(Set<String> stores, String cause, boolean isLikely) {

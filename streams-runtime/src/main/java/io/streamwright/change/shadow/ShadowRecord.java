@@ -78,11 +78,6 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
         Map<String, String> fields =
                 Splitter.on('\n').withKeyValueSeparator('=').split(text);
         Function<String, Set<String>> list = name -> ImmutableSet.copyOf(LIST.split(fields.getOrDefault(name, "")));
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (String end : list.apply("ends")) {
-            List<String> parts = Splitter.on(':').splitToList(end);
-            ends.put(new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))), Long.valueOf(parts.get(2)));
-        }
         return new ShadowRecord(
                 requireNonNull(fields.get("of")),
                 new Beginning(
@@ -90,10 +85,26 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         Boolean.parseBoolean(fields.get("skips.input")),
                         Boolean.parseBoolean(fields.get("has.state")),
                         list.apply("exact"),
-                        ends,
+                        parseOffsets(list.apply("ends")),
+                        parseOffsets(list.apply("starts")),
                         Optional.of("partial").filter(fields::containsKey).map(list)),
                 list.apply("reads"),
                 list.apply("read.before"));
+    }
+
+    private static Map<TopicPartition, Long> parseOffsets(Set<String> texts) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (String text : texts) {
+            List<String> parts = Splitter.on(':').splitToList(text);
+            offsets.put(new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))), Long.valueOf(parts.get(2)));
+        }
+        return offsets;
+    }
+
+    private static String textOf(Map<TopicPartition, Long> offsets) {
+        return offsets.entrySet().stream()
+                .map(each -> each.getKey().topic() + ":" + each.getKey().partition() + ":" + each.getValue())
+                .collect(Collectors.joining(","));
     }
 
     /**
@@ -112,6 +123,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         true,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
                         endOffsets,
+                        Map.of(),
                         Optional.of(Set.copyOf(movedInputs))),
                 Set.of(),
                 Set.of());
@@ -138,11 +150,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         "skips.input=" + beginning.skipsInput,
                         "has.state=" + beginning.hasState,
                         "exact=" + String.join(",", beginning.exactOutputs),
-                        "ends="
-                                + beginning.endOffsets.entrySet().stream()
-                                        .map(end -> end.getKey().topic() + ":"
-                                                + end.getKey().partition() + ":" + end.getValue())
-                                        .collect(Collectors.joining(",")),
+                        "ends=" + textOf(beginning.endOffsets),
+                        "starts=" + textOf(beginning.inputOffsets),
                         "reads=" + String.join(",", inputs),
                         "read.before=" + String.join(",", formerInputs))
                 + beginning
@@ -165,6 +174,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param hasState whether it began with a savepoint
      * @param exactOutputs the outputs and global topics whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
+     * @param inputOffsets those that it had committed then; none in the records of earlier releases
      * @param partialInputs those that may have lacked records for its stores then or since; empty in the records of earlier releases
      */
     public record Beginning(
@@ -173,10 +183,12 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
             boolean hasState,
             Set<String> exactOutputs,
             Map<TopicPartition, Long> endOffsets,
+            Map<TopicPartition, Long> inputOffsets,
             Optional<Set<String>> partialInputs) {
         public Beginning {
             exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);
+            inputOffsets = Map.copyOf(inputOffsets);
         }
 
         Beginning lacking(Set<String> inputs) {
@@ -188,6 +200,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                             hasState,
                             exactOutputs,
                             endOffsets,
+                            inputOffsets,
                             Optional.of(ImmutableSet.copyOf(Sets.union(partialInputs.orElse(Set.of()), inputs))));
         }
 

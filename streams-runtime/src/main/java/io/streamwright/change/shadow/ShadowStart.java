@@ -292,6 +292,7 @@ public final class ShadowStart {
                 areOfTasks(offsets),
                 continued.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
+                Maps.transformValues(offsets, OffsetAndMetadata::offset),
                 Optional.of(Sets.union(partialInputs(layout, offsets), unknown)));
     }
 

@@ -1,18 +1,13 @@
 package io.streamwright.log.kafka;
 
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.KafkaAdminClient;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.internals.AbortTransactionHandler;
-import org.apache.kafka.clients.admin.internals.AdminApiFuture;
 import org.apache.kafka.clients.admin.internals.AdminApiHandler;
 import org.apache.kafka.clients.admin.internals.AdminApiLookupStrategy;
 import org.apache.kafka.common.KafkaException;
@@ -41,7 +36,8 @@ final class EndMarkers {
                 open.coordinatorEpoch().orElse(0));
         if (commits) {
             try {
-                KafkaFailures.await(sendCommit(admin, marker, timeoutMs));
+                var aborting = LeaderRequests.create(AbortTransactionHandler.class, marker);
+                LeaderRequests.call(admin, partition, new Committing(aborting), timeoutMs);
             } catch (ReflectiveOperationException | IllegalArgumentException | LinkageError unsupported) {
                 throw new KafkaException(admin.getClass().getName() + " cannot send a commit marker", unsupported);
             }
@@ -51,24 +47,7 @@ final class EndMarkers {
         }
     }
 
-    /**
-     * The admin client's API has the request only for aborts. This sends it with the other outcome, through the client's
-     * own driver, which finds the leader and has the credentials.
-     */
-    private static Future<?> sendCommit(Admin admin, AbortTransactionSpec marker, int timeoutMs)
-            throws ReflectiveOperationException {
-        // The second parameter is a LogContext, whose package differs between releases.
-        Constructor<?> constructor = AbortTransactionHandler.class.getConstructors()[0];
-        Object logContext = constructor.getParameterTypes()[1].getConstructor().newInstance();
-        var aborting = (AbortTransactionHandler) constructor.newInstance(marker, logContext);
-        Method driver = KafkaAdminClient.class.getDeclaredMethod(
-                "invokeDriver", AdminApiHandler.class, AdminApiFuture.class, Integer.class);
-        driver.setAccessible(true);
-        var response = AdminApiFuture.<TopicPartition, Void>forKeys(Set.of(marker.topicPartition()));
-        driver.invoke(admin, new Committing(aborting), response, timeoutMs);
-        return response.get(marker.topicPartition());
-    }
-
+    /** The admin client's API has the request only for aborts. This sends it with the other outcome. */
     private record Committing(AbortTransactionHandler aborting) implements AdminApiHandler<TopicPartition, Void> {
         @Override
         public String apiName() {

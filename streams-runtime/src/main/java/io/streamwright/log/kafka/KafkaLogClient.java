@@ -41,7 +41,6 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
@@ -192,23 +191,6 @@ final class KafkaLogClient implements LogClient {
     private SpareConsumer newSpare(ReaderOptions options) {
         Map<String, Object> config = settings.reader(options, /* isBounded= */ true, readersOpened.incrementAndGet());
         return new SpareConsumer(() -> consumer(options.purpose(), config), requests, blockingCalls);
-    }
-
-    @Override
-    public boolean findsRemovedOffsets(
-            TopicPartition partition, long startOffset, long suspectEndOffset, long endOffset) {
-        checkOpen();
-        ReaderOptions options = ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE);
-        Map<String, Object> config = settings.reader(options, /* isBounded= */ true, readersOpened.incrementAndGet());
-        try (Consumer<byte[], byte[]> consumer = consumer(options.purpose(), RemovedOffsets.settings(config))) {
-            return RemovedOffsets.areFound(
-                    consumer,
-                    partition,
-                    startOffset,
-                    suspectEndOffset,
-                    endOffset,
-                    Duration.ofMillis(requests.timeoutMs()));
-        }
     }
 
     @Override

@@ -82,7 +82,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements topic and offset operations with Kafka's admin client. Thread-safe.
  *
- * @param purgeAdmin returns an admin client that nothing else uses
+ * @param purgeAdmin returns an admin client for slow requests, on which no task depends
  * @param contact checks connectivity before the first request
  * @param acls explains the admin client's authorization failures
  * @param replicationFactor for new topics; empty for the broker's default
@@ -108,6 +108,7 @@ record KafkaTopics(
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
     private static final Duration CONFIG_PROPAGATION_LIMIT = Duration.ofSeconds(3);
     private static final long CREATION_POLL_MS = 5;
+    private static final int FETCH_LIMIT_MS = 60_000;
 
     /** How long a lookup of offsets waits for all partitions before it suspects that one is unavailable or deleted. */
     private static final long OFFSETS_WAIT_MS = 200;
@@ -356,6 +357,12 @@ record KafkaTopics(
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
         return offsets(partitions, OffsetQuery.STABLE);
+    }
+
+    @Override
+    public OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
+        return RemovedOffsets.findFirst(
+                offset -> RawFetch.send(purgeAdmin.get(), partition, offset, FETCH_LIMIT_MS), startOffset, endOffset);
     }
 
     @Override

@@ -1,68 +1,65 @@
 package io.streamwright.log.kafka;
 
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Tells the offsets that the cleaner has removed from the markers of transactions, which a consumer hides too.
+ * Finds the offsets that the cleaner has removed, from the headers of a partition's batches. No record is unpacked.
  *
- * <p><b>Rule: a batch has one marker, or records with consecutive offsets, until the cleaner changes it.</b> A fetch of one byte returns one
- * batch (KIP-74). So a poll that includes aborted records advances by the number of its records, or by one if it has none.
- *
- * <p>Another service may return several batches regardless. So a finding counts only once a marker has come by itself, before the end.
+ * <p><b>Rule: each offset has a record or a marker, until the cleaner removes it.</b> The cleaner either drops a batch, or lowers its count
+ * of records and keeps its range of offsets (KIP-98).
  */
 final class RemovedOffsets {
-    /** How many batches to read beyond the suspect offsets. Each can take a round trip, and a healthy partition takes all of them. */
-    private static final int MAX_FURTHER_POLLS = 64;
+    private static final Logger LOG = LoggerFactory.getLogger(RemovedOffsets.class);
+
+    private static final byte MAGIC = 2;
+
+    // Positions in the header of a batch, which begins with its first offset.
+    private static final int LENGTH_AT = 8;
+    private static final int MAGIC_AT = 16;
+    private static final int LAST_OFFSET_DELTA_AT = 23;
+    private static final int COUNT_AT = 57;
+    private static final int HEADER_BYTES = 61;
 
     private RemovedOffsets() {}
 
-    /** Returns the settings for the consumer of {@link #areFound}, given those of a reader. */
-    static Map<String, Object> settings(Map<String, Object> ofReader) {
-        Map<String, Object> settings = new HashMap<>(ofReader);
-        settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
-        settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 1);
-        settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
-        settings.remove(
-                ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG); // they may drop records, and must not see aborted ones
-        return settings;
+    /** Implements {@link io.streamwright.log.LogTopics#intactEndOffset}. */
+    static OptionalLong findFirst(Batches source, long startOffset, long endOffset) {
+        try {
+            return OptionalLong.of(search(source, startOffset, endOffset));
+        } catch (ReflectiveOperationException
+                | LinkageError
+                | AuthorizationException
+                | UnsupportedVersionException unable) {
+            LOG.debug("the admin client cannot read the headers of batches", unable);
+            return OptionalLong.empty();
+        }
     }
 
-    /** Returns whether a range of existing offsets proves a removal, below {@code suspectEndOffset} or in the next batches. */
-    static boolean areFound(
-            Consumer<byte[], byte[]> consumer,
-            TopicPartition partition,
-            long startOffset,
-            long suspectEndOffset,
-            long endOffset,
-            Duration timeout) {
-        consumer.assign(Set.of(partition));
-        consumer.seek(partition, startOffset);
-        boolean lacksOffsets = false;
-        boolean hasSingleBatches = false;
-        long position = startOffset;
-        int furtherPolls = 0;
-        while (furtherPolls < MAX_FURTHER_POLLS && position < endOffset) {
-            furtherPolls += position < suspectEndOffset ? 0 : 1;
-            int records = consumer.poll(timeout).count();
-            long offsets = consumer.position(partition) - position;
-            if (offsets <= 0) {
-                throw new TimeoutException("reading " + partition + " is stalled at offset " + position);
+    private static long search(Batches source, long startOffset, long endOffset) throws ReflectiveOperationException {
+        ByteBuffer batches = ByteBuffer.allocate(0);
+        for (long offset = startOffset; offset < endOffset; ) {
+            batches = (batches.remaining() < HEADER_BYTES ? source.from(offset) : batches).slice();
+            if (batches.remaining() < HEADER_BYTES || batches.get(MAGIC_AT) != MAGIC) {
+                throw new UnsupportedVersionException("the batch at offset " + offset + " has an unknown format");
             }
-            position += offsets;
-            lacksOffsets |= offsets > Math.max(1, records);
-            hasSingleBatches |= records == 0 && offsets == 1 && position < endOffset;
-            if (lacksOffsets && hasSingleBatches) {
-                return true;
+            long firstOffset = batches.getLong(0);
+            long offsets = batches.getInt(LAST_OFFSET_DELTA_AT) + 1L;
+            if (firstOffset > offset || batches.getInt(COUNT_AT) < offsets) {
+                return offset;
             }
+            offset = Math.max(offset, firstOffset + offsets);
+            batches.position(Math.min(batches.limit(), LENGTH_AT + Integer.BYTES + batches.getInt(LENGTH_AT)));
         }
-        return false;
+        return endOffset;
+    }
+
+    /** Fetches from one partition, as {@link RawFetch#send} does. */
+    interface Batches {
+        ByteBuffer from(long offset) throws ReflectiveOperationException;
     }
 }

@@ -40,7 +40,12 @@ public final class GapFinder {
                     ? partitionTime
                     : batch.records().get(before - 1).timestamp();
             checks.found(new OffsetGap(
-                    batch.partition(), fromOffset + before, ageAfter(previousMs), hasMarkers, Optional.empty()));
+                    batch.partition(),
+                    fromOffset + before,
+                    ageAfter(previousMs),
+                    recordAgeOf(batch),
+                    hasMarkers,
+                    Optional.empty()));
         }
         noteEnd(isLast);
     }
@@ -53,6 +58,7 @@ public final class GapFinder {
                     batch.partition(),
                     fromOffset + countBeforeGap(batch, fromOffset),
                     ageAfter(CommittedTime.decode(committed.metadata()).partitionTime()),
+                    recordAgeOf(batch),
                     hasMarkers,
                     Optional.of(new OffsetGap.Load(store, committed.offset()))));
         }
@@ -85,6 +91,12 @@ public final class GapFinder {
     private long ageAfter(long previousMs) {
         long nowMs = clock.nowMs();
         return Math.min(Math.abs(nowMs - previousMs), Math.abs(nowMs - wholeAtMs));
+    }
+
+    private long recordAgeOf(FetchedRecords batch) {
+        return batch.records().isEmpty()
+                ? 0
+                : Math.max(0, clock.nowMs() - batch.records().get(0).timestamp());
     }
 
     private void noteEnd(boolean isAtEnd) {

@@ -69,6 +69,7 @@ public final class PendingGaps implements OffsetKeeper {
                     queue.partition(),
                     offset,
                     committed.get(name + AGE),
+                    /* recordAgeMs= */ 0,
                     committed.get(name + MARKERS) != SavedTimes.NONE,
                     loadedStore.map(store -> new OffsetGap.Load(store, committed.get(name + LOAD_END)))));
         }

@@ -121,7 +121,8 @@ public final class Partition {
     }
 
     public boolean isCompacted(long offset) {
-        return entries.get((int) offset).isCompacted;
+        Entry entry = entries.get((int) offset);
+        return entry != null && entry.isCompacted;
     }
 
     /** Returns the offset up to which the last compaction has gone. */

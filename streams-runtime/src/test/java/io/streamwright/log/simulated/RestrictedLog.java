@@ -158,6 +158,8 @@ public final class RestrictedLog {
             case "ownConfig", "effectiveConfig" -> showsSettings ? call.get() : Optional.empty();
             case "tombstoneRetentionMs", "wallClockRetentionMs", "wallClockCompactionLagMs" ->
                 showsSettings ? call.get() : OptionalLong.of(DAY_MS);
+            case "intactEndOffset" ->
+                allows(((TopicPartition) subject).topic(), READ) ? call.get() : OptionalLong.empty();
             case "topicIds" -> hasTopicIds ? call.get() : Map.of();
             case "groupIds" -> Sets.filter(topics.groupIds(), group -> describesCluster || groups.test(group));
             case "listsAllGroups" -> describesCluster && tellsOperations;

@@ -11,10 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -168,6 +170,15 @@ final class SimulatedTopics implements LogTopics {
     @Override
     public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> names) {
         return await(names, OffsetQuery.STABLE);
+    }
+
+    @Override
+    public OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
+        requireLeader(get(partition));
+        return OptionalLong.of(LongStream.range(startOffset, endOffset)
+                .filter(get(partition)::isCompacted)
+                .findFirst()
+                .orElse(endOffset));
     }
 
     @Override

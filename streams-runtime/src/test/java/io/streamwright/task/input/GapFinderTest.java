@@ -33,6 +33,7 @@ final class GapFinderTest {
         finder.fetched(batch(10, 9), 8, 0, true);
 
         assertThat(gaps).map(OffsetGap::ageMs).containsExactly(0L, 60_000L);
+        assertThat(gaps).map(OffsetGap::recordAgeMs).containsExactly(1_000_000L, 1_060_000L);
     }
 
     @Test

@@ -104,7 +104,7 @@ final class BaseTables {
         createIfMissing(STREAM, hasCompactedStream());
     }
 
-    boolean hasCompactedStream() {
+    private boolean hasCompactedStream() {
         return choices.has(Feature.CLEANING) && choices.dice("policy").oneIn(3);
     }
 

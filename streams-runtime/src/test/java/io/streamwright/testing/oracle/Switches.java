@@ -50,9 +50,6 @@ final class Switches implements AutoCloseable {
     private boolean isFromSavepoint;
     private int shadows;
 
-    /** Whether an instance has warned of a gap since the shadow was added. With a retention of 0 for tombstones, a marker suffices. */
-    private boolean wasWarnedOfGap;
-
     /** Whether a lenient start has run a store with unreadable rows, whose updates are then skipped. */
     private boolean hasUnreadableStore;
 
@@ -110,7 +107,6 @@ final class Switches implements AutoCloseable {
     }
 
     void hear(String warning) {
-        wasWarnedOfGap |= warning.startsWith("input ") && warning.contains("min.compaction.lag.ms");
         hasUnreadableStore |=
                 choices.has(Feature.LENIENT) && warning.contains("its serde cannot read the stored values");
     }
@@ -141,7 +137,6 @@ final class Switches implements AutoCloseable {
 
     private void addShadow(Step step, boolean fromSavepoint) {
         isFromSavepoint = fromSavepoint;
-        wasWarnedOfGap = false;
         shadow = application.addShadow(++shadows == 1 ? "shadow" : "shadow-v" + shadows, fromSavepoint);
         if (fromSavepoint) {
             application.bystanders().awaitResult();
@@ -241,12 +236,8 @@ final class Switches implements AutoCloseable {
             }
             startOver(step);
             // The dead letters that still wait are those that no replay takes.
-            // Nothing is cleaned during this action, so the new shadow's gaps are markers.
-            if (!attempt(
-                    step,
-                    question -> question.equals("dead-letters")
-                            || (question.equals("partial-state") && wasWarnedOfGap)
-                            || shadow.tolerates(question))) {
+            if (!attempt(step, question -> question.equals("dead-letters") || shadow.tolerates(question))) {
+
                 throw new Violation(NO_NEEDLESS_QUESTION, "it asks again after the user has followed its advice");
             }
         }
@@ -299,7 +290,6 @@ final class Switches implements AutoCloseable {
         boolean followsAnAction = switch (question) {
             case "partial-state" ->
                 hasTaken(Action.EDIT, Action.REPLAY, Action.CLEAN)
-                        || (wasWarnedOfGap && finding.contains("may lack records of"))
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)

@@ -597,11 +597,8 @@ final class TableApplication implements Application {
                                                     table -> table.operator() == Operator.JOIN
                                                             && each.isWindowed(table))));
                 case "other-inputs" -> !inputsOf(code).equals(inputsOf(version()));
-                // In a compacted input, markers look like lost records.
                 case "partial-state" ->
-                    bases.hasCompactedStream()
-                            || IntStream.range(1, own.size())
-                                    .anyMatch(index -> !keepsState(own.get(index - 1), own.get(index)));
+                    IntStream.range(1, own.size()).anyMatch(index -> !keepsState(own.get(index - 1), own.get(index)));
                 default -> false;
             };
         }
