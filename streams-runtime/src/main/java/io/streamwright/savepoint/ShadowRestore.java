@@ -116,7 +116,8 @@ final class ShadowRestore {
             check.ask(
                     Question.BEFORE_SWITCH,
                     "the savepoint is not from after the switch to " + names.id() + ", so "
-                            + String.join(", and ", risks) + ". Restore a later one. If there were none");
+                            + String.join(", and ", risks)
+                            + ". Restore one from after the switch. If the application had no such records at the savepoint");
         }
     }
 

@@ -90,7 +90,10 @@ final class SuccessorTest extends SwitchFixture {
         RestoreOptions options = RestoreOptions.defaults().overwriting();
 
         assertThatThrownBy(() -> shadow.savepoints().restore(saved, options))
-                .hasMessageContainingAll("--accept before-switch", "can no longer be replayed");
+                .hasMessageContainingAll(
+                        "--accept before-switch",
+                        "can no longer be replayed",
+                        "If the application had no such records at the savepoint");
         shadow.savepoints().restore(saved, options.accepting("before-switch"));
         startShadow(sums(this::failing));
         replayCopy();
@@ -169,6 +172,20 @@ final class SuccessorTest extends SwitchFixture {
 
         assertThatThrownBy(() -> startShadow(SuccessorTest::routedSums))
                 .hasMessageContaining("count its records twice");
+    }
+
+    @Test
+    void shadowNoLongerWritesAnIntermediateTopic_refusalAdvisesAReset() {
+        startOriginal(
+                builder -> {
+                    builder.stream("in").to("other");
+                    builder.stream("other").to("out");
+                },
+                1);
+        restore(saveRunning(original));
+
+        assertThatThrownBy(() -> startShadow(builder -> builder.stream("other").to("out")))
+                .hasMessageContaining("count its records twice. Reset the shadow. Only if");
     }
 
     private static void routedSums(StreamsBuilder builder) {

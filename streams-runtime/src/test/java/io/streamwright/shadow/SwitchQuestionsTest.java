@@ -549,7 +549,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
-    void transformerOfATableCanReadAGlobalTable_asks() {
+    void tableIsStoredBesideAGlobalTable_asks() {
         Consumer<StreamsBuilder> code = builder -> {
             builder.globalTable("other");
             builder.table("in", Materialized.as("rows")).toStream().to("out");

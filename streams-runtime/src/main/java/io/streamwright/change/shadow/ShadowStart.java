@@ -250,7 +250,7 @@ public final class ShadowStart {
             if (inputs.contains(real.topic()) && !offsets.containsKey(real) && areOfTasks(offsets)) {
                 throw refusal(
                         "its state continues in the copy of topic " + real.topic()
-                                + ", but it reads that topic itself, and would count its records twice. Restore the savepoint without naming it in --intermediate-topics, or reset the shadow");
+                                + ", but it reads that topic itself, and would count its records twice. Reset the shadow. Only if the saved version writes that topic through a topic name extractor or not at all, you can instead restore without --intermediate-topics");
             }
         }
         Set<TopicPartition> ownGlobals =
