@@ -9,6 +9,7 @@ import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
+import io.streamwright.change.input.PresentValue;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
@@ -54,7 +55,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 FormerInputs.lackedBy(own.stores(), theirs.stores()),
                 "the shadow may lack rows that the original's stores have from ",
                 ": the present inputs may no longer have those records. Start it from a new savepoint");
-        askAboutGlobals(check);
+        askAboutPresentValues(check);
     }
 
     /** Asks about the input that the shadow has lost, and the global tables that have changed, while it caught up. */
@@ -65,7 +66,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                         .beginning()
                         .partialInputs()
                         .orElse(Set.of()));
-        askAboutGlobals(check);
+        askAboutPresentValues(check);
     }
 
     private void askAboutLosses(Preflight check, Set<String> known) {
@@ -134,8 +135,19 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .collect(Collectors.toSet());
     }
 
-    /** Any join, processor or transformer can read a global table, and finds the present rows however old the record is. */
-    private void askAboutGlobals(Preflight check) {
+    /** Asks if a store depends on something that is read at its present value, unless that is known to be unchanged. */
+    private void askAboutPresentValues(Preflight check) {
+        for (PresentValue value : PresentValue.values()) {
+            Set<String> stores = Sets.union(value.storesIn(own.stores()), value.storesIn(theirs.stores()));
+            if (!stores.isEmpty()) {
+                check.ask(
+                        "present-values", // nothing avoids it, so its answer must cover no other question
+                        Set.of(),
+                        "the stores " + stores + " depend on " + value.description()
+                                + ", which may have changed since the original read its input. A new savepoint lowers that risk, but does not remove this question. If compare shows no difference that matters");
+            }
+        }
+        // Any join, processor or transformer can read a global table.
         Set<String> globals = own.topics()
                 .filter(any -> !InputReaders.in(own.stores(), Map.of()).uses().isEmpty())
                 .map(RecordedTopics::globals)

@@ -123,22 +123,16 @@ final class FormerInputsTest extends SwitchFixture {
         assertAsks("partial-state", "from before a reset");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void storeIsFedByAPattern_asksUnlessTheShadowHasASavepoint(boolean hasSavepoint) {
-        Consumer<StreamsBuilder> code = builder ->
-                sumsOf(builder.stream(Pattern.compile("in.*"))).toStream().to("out");
-        startOriginal(code, 100);
-        if (hasSavepoint) {
-            restore(save());
-        }
-        startShadow(code);
+    @Test
+    void onlyTheOriginalsStoreIsFedByAPattern_asks() {
+        startOriginal(
+                builder -> sumsOf(builder.stream(Pattern.compile("in.*")))
+                        .toStream()
+                        .to("out"),
+                100);
+        startShadow(sums(in -> in));
 
-        if (hasSavepoint) {
-            run(tool());
-        } else {
-            assertAsks("partial-state", "that a pattern has matched");
-        }
+        assertAsks("partial-state", "that a pattern has matched");
     }
 
     private void replaceInput() {

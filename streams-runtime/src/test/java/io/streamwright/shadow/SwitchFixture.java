@@ -89,7 +89,10 @@ abstract class SwitchFixture {
                 BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, 100);
         original = new SimulatedApp(build(code), settings, directory, 1);
-        shadow = original.addApplication("next", build(code), Map.of(StreamsConfig.SHADOW_OF_CONFIG, "app"));
+        shadow = original.addApplication(
+                "next",
+                build(code),
+                Map.of(StreamsConfig.SHADOW_OF_CONFIG, "app", StreamsConfig.SHADOW_CALLS_ENABLED_CONFIG, "true"));
         original.cluster().topics().create(new TopicSpec("in", 2, inputSettings));
         original.createTopic("out", outputPartitions);
         List.of("other", "joined", "dead").forEach(topic -> original.createTopic(topic, 1));

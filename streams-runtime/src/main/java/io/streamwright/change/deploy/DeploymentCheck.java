@@ -16,6 +16,7 @@ import io.streamwright.change.fill.Fills;
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.PresentValue;
 import io.streamwright.control.Builds;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
@@ -453,6 +454,8 @@ public final class DeploymentCheck {
             after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(clock.nowMs()));
         }
         boolean writesCopies = ShadowTopics.of(config).isPresent() && !image.isLive();
+        // A shadow's rows may stem from its earlier versions, or from the original's savepoint.
+        PresentValue.addTo(after, writesCopies ? before : Map.of(), topology, layout, applicationId);
         if (writesCopies) {
             new GapCheck(fillCheck, after, missingChangelogs, fill, report)
                     .find()

@@ -148,7 +148,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     private record Need(String node, InputUse use) {}
 
     /** Follows the needs of stores upstream, through all topics that the topology both writes and reads. */
-    private static final class Paths {
+    static final class Paths {
         private final Tables tables;
         private final Map<String, TopologyNode> nodes = new HashMap<>();
         private final SetMultimap<String, String> topicsBySource = HashMultimap.create();
@@ -166,12 +166,23 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         }
 
         Map<String, InputUse> inputsOf(StoreNode store) {
-            return inputsFor(tables.ofStore(store.name())
-                    .map(table -> List.of(new Need(table.node(), InputUse.ROWS)))
-                    .orElseGet(() -> needs(store.processors(), InputUse.RECORDS)));
+            return inputsFor(needsOf(store));
         }
 
-        Map<String, InputUse> inputsFor(List<Need> own) {
+        /** Returns the nodes from whose results a store is computed. */
+        Set<String> nodesOf(StoreNode store) {
+            Set<String> found = new HashSet<>();
+            Traverser.<Need>forGraph(this::before).breadthFirst(needsOf(store)).forEach(need -> found.add(need.node()));
+            return found;
+        }
+
+        private List<Need> needsOf(StoreNode store) {
+            return tables.ofStore(store.name())
+                    .map(table -> List.of(new Need(table.node(), InputUse.ROWS)))
+                    .orElseGet(() -> needs(store.processors(), InputUse.RECORDS));
+        }
+
+        private Map<String, InputUse> inputsFor(List<Need> own) {
             Map<String, InputUse> inputs = new HashMap<>();
             for (Need need : Traverser.<Need>forGraph(this::before).breadthFirst(own)) {
                 topicsBySource.get(need.node()).forEach(input -> inputs.merge(input, need.use(), Comparators::max));

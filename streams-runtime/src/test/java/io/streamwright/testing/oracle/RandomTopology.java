@@ -13,6 +13,10 @@ import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.Lineage.Trait;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.RowKind;
+import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
@@ -406,6 +411,27 @@ final class RandomTopology {
     /** Returns whether there is a call or a {@code delay}, for which the driver has watermarks even with one partition. */
     boolean delaysRecords() {
         return topology.blueprint().subTopologies().stream().anyMatch(SubTopology::delaysRecords);
+    }
+
+    /** Returns whether the answers to calls reach a store, other than one of pending calls. */
+    boolean hasStoreBehindCalls() {
+        Blueprint code = topology.blueprint();
+        var flow = new Flow(code);
+        Map<Boolean, List<StoreNode>> byHoldsCalls = code.stores().values().stream()
+                .collect(Collectors.partitioningBy(store -> store.role().kind() == RowKind.CALLS));
+        Set<String> reached = byHoldsCalls.get(true).stream()
+                .flatMap(store -> store.processors().stream())
+                .flatMap(call -> flow.from(call).stream())
+                .collect(Collectors.toSet());
+        return byHoldsCalls.get(false).stream()
+                .anyMatch(
+                        store -> code
+                                .tables()
+                                .ofStore(store.name())
+                                .map(table -> Set.of(table.node()))
+                                .orElse(store.processors())
+                                .stream()
+                                .anyMatch(reached::contains));
     }
 
     boolean needsWatermarks() {

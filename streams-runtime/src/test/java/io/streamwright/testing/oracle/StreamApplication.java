@@ -492,6 +492,11 @@ final class StreamApplication implements Application {
             return generated.globals().isPresent() && (!isFromSavepoint || GlobalRows.sizeIn(app) > earlierGlobals);
         }
 
+        @Override
+        public boolean hasStoreBehindCalls() {
+            return versions.get(own).hasStoreBehindCalls();
+        }
+
         /** In some seeds, the last windows close around the cut. */
         @Override
         public void beforeSwitch(Dice dice) {

@@ -35,6 +35,11 @@ interface Successor {
         return false;
     }
 
+    /** Returns whether a store of the shadow keeps results of calls. */
+    default boolean hasStoreBehindCalls() {
+        return false;
+    }
+
     /** Returns whether the model can still judge the results if the user accepts a question. */
     boolean tolerates(String question);
 

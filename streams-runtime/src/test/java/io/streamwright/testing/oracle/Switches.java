@@ -34,6 +34,8 @@ final class Switches implements AutoCloseable {
     /** Longer than a transaction may stay open. */
     private static final long LAST_COMMIT_MS = 15_000;
 
+    private static final String PRESENT_VALUES = "present-values";
+
     private final Choices choices;
     private final Application application;
     private final SimulatedApp app;
@@ -270,7 +272,7 @@ final class Switches implements AutoCloseable {
                         return true; // other rows change than those that the model joins
                     }
                     requireReason(question, finding);
-                    return accepts.test(question);
+                    return question.equals(PRESENT_VALUES) || accepts.test(question); // the calls repeat their answers
                 },
                 tally::meet);
         if (!new SwitchFaults(choices, step, application, shadow, attempts).switchOver()) {
@@ -297,6 +299,7 @@ final class Switches implements AutoCloseable {
                         || (hasTaken(Action.MOVE, Action.SWITCH)
                                 && finding.matches(".*(under the ids|derived results).*"))
                         || (shadow.explains("wall-clock") && finding.contains("derived results"));
+            case PRESENT_VALUES -> shadow.hasStoreBehindCalls();
             case "uncorrected", "partial-correction" -> !isUnchanged();
             default -> false;
         };

@@ -1,0 +1,98 @@
+package io.streamwright.change.input;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.DelaysRecords;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.RowKind;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TableJoins;
+import io.streamwright.topology.TopologyNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Something that a node reads at its present value, however old its input is. A store behind such a node can differ between two
+ * applications with the same offsets.
+ *
+ * <p>A {@link StoreRecord} notes the names of the constants. Global tables need no note, since any node can read them.
+ */
+public enum PresentValue {
+    PATTERN("the topics that a pattern matches"),
+    LOAD_FIRST("the rows of a load-first table"),
+    CALL("the answers to calls");
+
+    private static final String NOTE = "present.values";
+
+    private final String description;
+
+    PresentValue(String description) {
+        this.description = description;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** Returns the stores in use that depend on it. Earlier releases noted none. */
+    public Set<String> storesIn(Map<String, StoreRecord> records) {
+        return new TreeSet<>(Maps.filterValues(
+                        records,
+                        store -> !store.isOrphaned() && store.noted(NOTE).contains(name()))
+                .keySet());
+    }
+
+    /**
+     * Notes the present values on which each store depends. A custom store has the note in the record of its changelog.
+     *
+     * @param inherited earlier records whose notes still apply
+     */
+    public static void addTo(
+            Map<String, StoreRecord> records,
+            Map<String, StoreRecord> inherited,
+            Blueprint topology,
+            TaskLayout layout,
+            String applicationId) {
+        Map<String, String> byNode = new HashMap<>();
+        topology.subTopologies()
+                .forEach(part -> part.nodes()
+                        .forEach(node -> readBy(node, part.tableJoins())
+                                .ifPresent(value -> byNode.put(node.name(), value.name()))));
+        var paths = new InputReaders.Paths(topology, layout, applicationId);
+        for (StoreNode store : topology.stores().values()) {
+            String name = store.changelog()
+                    .filter(topic -> topic.internal() && !records.containsKey(store.name()))
+                    .map(topic -> StoreRecord.nameOfTopic(applicationId, topic.resolve(applicationId)))
+                    .orElse(store.name());
+            // A join's own buffer holds records from before the lookup.
+            Set<String> upstream = Sets.difference(paths.nodesOf(store), store.processors());
+            Set<String> values =
+                    new TreeSet<>(Maps.filterKeys(byNode, upstream::contains).values());
+            Optional.ofNullable(inherited.get(name)).ifPresent(old -> values.addAll(old.noted(NOTE)));
+            if (!values.isEmpty() && store.role().kind() != RowKind.CALLS) { // no call is pending at a cut
+                records.computeIfPresent(name, (any, described) -> described.noting(NOTE, values));
+            }
+        }
+    }
+
+    private static Optional<PresentValue> readBy(TopologyNode node, TableJoins joins) {
+        if (node instanceof SourceNode source) {
+            return source.pattern().map(any -> PATTERN);
+        }
+        if (node instanceof ProcessorNode processor
+                && processor.work().delay().equals(Optional.of(DelaysRecords.Cause.CALL))) {
+            return Optional.of(CALL);
+        }
+        return joins.waits().stream()
+                .filter(pair -> pair.loadsFirst() && joins.tableSources().containsEntry(node.name(), pair.table()))
+                .findAny()
+                .map(any -> LOAD_FIRST);
+    }
+}
