@@ -404,6 +404,31 @@ final class CompactedInputTest {
         assertThat(warningsAtGap(harness.log(), 0)).singleElement().asString().contains("tombstones", "[sum, table]");
     }
 
+    @Test
+    void deleteRetentionIsRaisedAfterATombstoneHasExpired_warns() throws InterruptedException {
+        topology = sumOfTable("none");
+        run();
+        harness.write("in", "bob", null);
+        harness.log().topics().alterConfig("in", Map.of("delete.retention.ms", "604800000"), Set.of());
+        assertThat(warningsAtGap(harness.log(), 3_600_000)).isEmpty();
+
+        removed.addAll(Set.of(2L, 4L));
+
+        assertThat(warningsAtGap(harness.log(), 3_600_000))
+                .singleElement()
+                .asString()
+                .contains("tombstones");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compact,1", "delete,0"})
+    void retentionPassesAGapBeforeItsCheck_warnsIfTheTopicIsCompacted(String policy, int warnings) {
+        topology = sumOfStream();
+        harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("in", 0), 2L));
+
+        assertThat(warningsAtGap(withPolicy(policy), 1)).hasSize(warnings);
+    }
+
     /** The compaction lag proves nothing either: it can have changed, and it does not protect a backfill. */
     @ParameterizedTest
     @CsvSource({"compact,1", "compact,99000", "delete,1", "delete,99000", "hidden,1", "hidden,99000"})

@@ -42,11 +42,14 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * table has missed no deletion if each of its keys still has a record.
  * </ul>
  *
- * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and never rule one out.
+ * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and are never required.
  */
 public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and how far a command searches a stream without a suspicion. */
     private static final long SAMPLE_OFFSETS = 20_000;
+
+    /** Users raise {@code delete.retention.ms} after an outage, so a table is checked from this lag on, whatever the setting is now. */
+    private static final long MIN_DELETE_RETENTION_MS = 60_000;
 
     private static final String LACKS_RECORDS = "has offsets without a record, which compaction may have removed";
     private static final String MAY_BE_MARKERS =
@@ -213,28 +216,41 @@ public final class RetainedInput {
 
     /** Returns what a task has probably missed that found no record at the offset. */
     List<InputLoss> lossesAtGap(OffsetGap gap, InputReaders readers, boolean isTable, State state) {
+        if (!lookups.needsSearch(partition, offset)) {
+            return List.of();
+        }
         List<InputLoss> losses = new ArrayList<>();
-        if (isTable && isOverdue(gap) && hasMissedDeletion(state)) {
+        if (isTable && hasMissedDeletion(gap, state)) {
             losses.add(loss(
                     readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
                     "may have lost unread tombstones to delete.retention.ms",
                     true));
         }
         Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
-        if (!ofStreams.isEmpty() && lookups.needsSearch(partition, offset)) {
+        if (!ofStreams.isEmpty() && isGapDeleted()) {
+            losses.add(loss(ofStreams, LACKS_RECORDS, true));
+        } else if (!ofStreams.isEmpty()) {
             removedRecord(endOffset, state).ifPresent(removal -> losses.add(lossOfRecords(ofStreams, removal, true)));
         }
         return losses;
     }
 
-    private boolean hasMissedDeletion(State state) {
-        boolean isExplainedByRetention = startOffset > 0 && !mayBeCompacted();
-        if (isExplainedByRetention || offset >= tombstoneHorizon().orElseGet(cleanerBound)) {
+    private boolean hasMissedDeletion(OffsetGap gap, State state) {
+        boolean isOverdue = gap.ageMs() >= lookups.overdueMs(partition.topic());
+        // Retention explains a missing key too, so after that the settings must point to the cleaner.
+        boolean isSuspect =
+                startOffset > 0 ? isOverdue && mayBeCompacted() : isOverdue || gap.ageMs() >= MIN_DELETE_RETENTION_MS;
+        if (!isSuspect || !(isGapDeleted() || mayLackTombstones(state))) {
             return false;
         }
         // The task runs on, so its keys may come from beyond the former end.
         MissingKeys missing = missingKeys(state, () -> at(lookups.log(), partition, offset));
-        return missing == MissingKeys.UNKNOWN ? mayLackTombstones(state) : missing == MissingKeys.SOME;
+        return missing == MissingKeys.SOME || (missing == MissingKeys.UNKNOWN && isOverdue);
+    }
+
+    /** Returns whether retention has passed a task's gap in a compacted topic, and so has left nothing to search. */
+    private boolean isGapDeleted() {
+        return offset < startOffset && settings().isPresent() && mayBeCompacted();
     }
 
     /** Returns what stores have probably missed that were loaded from the records below the offset, across a gap. */
@@ -244,7 +260,10 @@ public final class RetainedInput {
         }
         // An expired tombstone is a gap of its own, which the task has yet to meet.
         return offset < endOffset
-                        && isPastCompactionLag(gap)
+                        && (isPastCompactionLag(gap)
+                                || removalIn(offset, endOffset)
+                                        .filter(Removal::isProven)
+                                        .isPresent())
                         && hasRecordIn(offset, cleanerBound.get())
                         && removalIn(gap.offset(), offset).isPresent()
                 ? Optional.of(loss(stores, LACKS_ROWS, true))
@@ -281,10 +300,6 @@ public final class RetainedInput {
         return timestamp.get() <= lookups.nowMs() - lagMs;
     }
 
-    private boolean isOverdue(OffsetGap gap) {
-        return gap.ageMs() >= lookups.overdueMs(partition.topic());
-    }
-
     private boolean hasRecordIn(long from, long to) {
         return !scan(from, to, any -> false);
     }
@@ -312,7 +327,7 @@ public final class RetainedInput {
 
         Set<Long> keys = new HashSet<>();
         var repeated = new AtomicLong(endOffset);
-        scan(offset - SAMPLE_OFFSETS, offset + SAMPLE_OFFSETS, record -> {
+        scan(offset - SAMPLE_OFFSETS, Math.max(offset, startOffset) + SAMPLE_OFFSETS, record -> {
             if (record.key() == null || !keys.add(KeyIndex.hashOf(record.key()))) {
                 repeated.set(record.offset());
             }

@@ -18,6 +18,9 @@ public final class GapFinder {
     /** When the reader last lacked nothing, because it was at the end or had no rows yet. */
     private long wholeAtMs;
 
+    /** When the reader last got to the end of what it had fetched. A later batch was fetched since, however long it has waited. */
+    private long atEndMs;
+
     private boolean hasCaughtUp;
 
     /** Whether the partition has ended with a gap. The cleaner spares the newest segment, so that was a marker. */
@@ -26,6 +29,7 @@ public final class GapFinder {
     public GapFinder(GapChecks checks, Clock clock) {
         this.checks = checks;
         this.clock = clock;
+        this.atEndMs = clock.nowMs();
     }
 
     /** Takes a batch that the task has queued. */
@@ -102,7 +106,8 @@ public final class GapFinder {
     private void noteEnd(boolean isAtEnd) {
         if (isAtEnd) {
             hasCaughtUp = true;
-            wholeAtMs = clock.nowMs();
+            wholeAtMs = Math.max(wholeAtMs, atEndMs);
+            atEndMs = clock.nowMs();
         }
     }
 }

@@ -37,6 +37,17 @@ final class GapFinderTest {
     }
 
     @Test
+    void batchHasWaitedThroughAPause_nextGapIsAsOldAsThePause() {
+        finder.fetched(batch(6, 5), 5, 0, true);
+        clock.advance(Duration.ofMinutes(10));
+        finder.fetched(batch(7, 6), 6, 0, false);
+        finder.fetched(batch(8, 7), 7, 0, true);
+        finder.fetched(batch(10, 9), 8, 0, true);
+
+        assertThat(gaps).map(OffsetGap::ageMs).containsExactly(600_000L);
+    }
+
+    @Test
     void partitionEndsWithAGap_hasMarkersFromThenOn() {
         finder.fetched(batch(7, 5), 5, 0, false);
         finder.fetched(batch(9, 8), 7, 0, true);
