@@ -94,9 +94,9 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                                 && (input.operator().readsTopic() || followsSourceWithoutStore(input)));
     }
 
-    /** A new unnamed aggregation of a stream can get the generated name of one that an earlier deployment has removed. */
+    /** A new unnamed aggregation can get the generated name of a removed one. That of a stream or of windows cannot be rebuilt. */
     private boolean mayInheritOrphan(View view, Version running) {
-        return view.operator().readsStream()
+        return (view.operator().readsStream() || next.dependsOn(view, Operator.WINDOWED_SUM))
                 && view.hasGeneratedStore()
                 && deployed.stream()
                         .flatMap(version -> version.views().stream())
