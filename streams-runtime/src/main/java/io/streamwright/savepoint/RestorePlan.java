@@ -125,6 +125,11 @@ final class RestorePlan {
         check.conclude();
         check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
+        if (isSameLog && !isOwnState() && !shadow.isShadow()) { // a switch compares a shadow's dead letters
+            new StrandedLetters(manifest, target)
+                    .warning(settings)
+                    .ifPresent(warning -> lines.add("WARNING: " + warning));
+        }
         lines.addAll(repair.warnings());
         warnOfIdempotencyKeys();
         lines.addAll(manifest.omissions());

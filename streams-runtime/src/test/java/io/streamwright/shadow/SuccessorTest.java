@@ -102,6 +102,20 @@ final class SuccessorTest extends SwitchFixture {
         assertThat(values("out")).endsWith(1111L);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, BAD})
+    void savepointIsRestoredUnderAnotherId_warnsOnlyOfDeadLetters(long value) {
+        startOriginal(sums(this::failing), value);
+        Savepoint saved = save();
+        original.stop(false);
+        original.rename("moved");
+
+        assertThat(original.savepoints().restore(saved, RestoreOptions.defaults()))
+                .filteredOn(line -> line.startsWith("WARNING: application moved cannot replay dead letters of app"))
+                .hasSize(value == BAD ? 1 : 0)
+                .allSatisfy(line -> assertThat(line).contains("[KSTREAM-REDUCE-STATE-STORE", ", in]"));
+    }
+
     @Test
     void backupOfTheOriginalWithoutDeadLetters_isRestoredUnasked() {
         startOriginal(sums(in -> in), 11);

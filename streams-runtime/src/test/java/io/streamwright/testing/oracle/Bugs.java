@@ -17,6 +17,7 @@ final class Bugs {
 
     private Predicate<String> isBroken = any -> false;
     private boolean needsReplay;
+    private boolean waitedAtSavepoint;
     private BooleanSupplier hasLaterDeadLetters = () -> false;
 
     Bugs(Choices choices, Consumer<String> events) {
@@ -74,5 +75,19 @@ final class Bugs {
 
     void replaysUndone() {
         needsReplay = haveStruck();
+    }
+
+    /** Returns whether a dead letter may have been waiting at the savepoint that was last restored. */
+    boolean waitedAtSavepoint() {
+        return waitedAtSavepoint;
+    }
+
+    /** Returns the action that undoes the later replays. */
+    Runnable backUp() {
+        boolean waited = needReplay();
+        return () -> {
+            replaysUndone();
+            waitedAtSavepoint = waited;
+        };
     }
 }

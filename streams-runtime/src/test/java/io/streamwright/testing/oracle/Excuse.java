@@ -25,6 +25,8 @@ enum Excuse {
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
     UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),
     UPDATE_LEFT_OUT("^store (\\S+) may lack"),
+    /** Counts only if dead letters were waiting at the savepoint. */
+    STRANDED_DEAD_LETTERS("cannot replay dead letters of .* the results of (\\[.*?])"),
     UPDATE_BEFORE_A_RESET("stores (\\[.*?]) get updates from before a reset"),
     /** Counts only after a skip. Otherwise it is a symptom of an error in the engine. */
     EMPTY_GROUP("store (\\S+) subtracts a row from a group that has none"),

@@ -69,6 +69,7 @@ final class Judge {
                         && app.committedRecords(FailingRecords.TOPIC).stream()
                                 .anyMatch(dead -> message.contains("timestamp=" + dead.timestamp() + ","));
             case REPLAY_INTO_SESSIONS -> bases.windows().kind() == WindowShape.Kind.SESSION;
+            case STRANDED_DEAD_LETTERS -> bugs.waitedAtSavepoint();
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;

@@ -162,7 +162,6 @@ final class TableApplication implements Application {
         return switch (action) {
             case REPLAY -> bugs.haveStruck();
             // The dead letters of the former id are those of another application.
-            case MOVE -> !bugs.needReplay();
             case RESCALE -> readsAllInputs();
             default -> true;
         };
@@ -428,11 +427,12 @@ final class TableApplication implements Application {
         List<Version> saved = List.copyOf(lineage);
         Runnable rows = bases.backUp();
         Runnable notices = judge.backUp();
+        Runnable replays = bugs.backUp();
         return () -> {
             notices.run();
             lineage = new ArrayList<>(saved);
             rows.run();
-            bugs.replaysUndone();
+            replays.run();
         };
     }
 
