@@ -130,7 +130,7 @@ public record RecordedTopics(
         return outputs.contains(topic) || routable.contains(topic);
     }
 
-    /** Returns whether a command could go wrong without this record. Otherwise the application needs no deployment topic. */
+    /** Returns whether a command could go wrong without this record. */
     public boolean isNeeded() {
         return !internal.isEmpty() || !Collections.disjoint(outputs, Sets.union(inputs, globals));
     }

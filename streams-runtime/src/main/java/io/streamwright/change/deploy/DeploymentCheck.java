@@ -465,6 +465,7 @@ public final class DeploymentCheck {
         Deployment next = planned.map(described::withFill).orElse(described);
         boolean listsTopics = ownTopics.isNeeded()
                 || !next.stores().isEmpty()
+                || !corrections.paths().isEmpty() // an output keeps the rows of a table without a store too
                 || recorded.topics().isPresent()
                 || writesCopies;
         if (listsTopics) {

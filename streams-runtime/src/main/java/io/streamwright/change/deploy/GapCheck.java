@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * Finds the {@link StateGaps} of a shadow, for its switch to ask about. Used for one check.
  *
- * <p><b>Rule: a store is whole if it is built from tables or from its source topic, if none of its input has been read yet, or if it continues
+ * <p><b>Rule: a store is whole if it is built from stored tables or from its source topic, if none of its input has been read yet, or if it continues
  * its own changelog and was whole before.</b>
  *
  * @param now the records of the starting topology
@@ -39,7 +39,9 @@ record GapCheck(
                 .collect(Collectors.toSet());
         facts.topology().stores().forEach((name, store) -> {
             Optional<TableOperator> table = facts.topology().tables().ofStore(name);
-            boolean isWhole = (table.filter(TableOperator::isDerived).isPresent()
+            boolean isWhole = (table.filter(TableOperator::isDerived)
+                                    .flatMap(facts.topology().tables()::feedOf)
+                                    .isPresent()
                             && store.hasOwnChangelog()
                             && !report.accepts(AcceptedChanges.Kind.OUTDATED, name))
                     || store.sourceAsChangelog().isPresent()
