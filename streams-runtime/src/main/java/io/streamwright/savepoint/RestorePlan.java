@@ -125,10 +125,8 @@ final class RestorePlan {
         check.conclude();
         check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
-        if (isSameLog && !isOwnState() && !shadow.isShadow()) { // a switch compares a shadow's dead letters
-            new StrandedLetters(manifest, target)
-                    .warning(settings)
-                    .ifPresent(warning -> lines.add("WARNING: " + warning));
+        if (!(isSameLog && isOwnState()) && !shadow.isShadow()) { // a switch compares a shadow's dead letters
+            new StrandedLetters(manifest, target, isSameLog).lineFor(settings).ifPresent(lines::add);
         }
         lines.addAll(repair.warnings());
         warnOfIdempotencyKeys();

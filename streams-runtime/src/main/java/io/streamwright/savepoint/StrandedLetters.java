@@ -13,26 +13,32 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Finds what a restore under another id leaves behind on the same log: only the id that has written a dead letter can replay it. */
-record StrandedLetters(Manifest manifest, StoppedApplication target) {
-    /** Returns a warning, unless the topic of the command's settings has no dead letter of the saved id. */
-    Optional<String> warning(StreamsConfig settings) {
+/** Reports the dead letters that a restore leaves behind. Only the id that has written one can replay it, and only on that log. */
+record StrandedLetters(Manifest manifest, StoppedApplication target, boolean isSameLog) {
+    /** Returns nothing if there are none. It is a warning only if the command's settings name a dead letter topic. */
+    Optional<String> lineFor(StreamsConfig settings) {
         String topic = settings.deadLetterQueueTopic();
-        if (topic == null) {
-            return Optional.of(warningAbout("the results"));
+        return topic == null
+                ? Optional.of(describe("the results"))
+                : warningAbout(topic).map(text -> "WARNING: " + text);
+    }
+
+    private Optional<String> warningAbout(String topic) {
+        if (!isSameLog) {
+            return Optional.of(describe("the results"));
         }
         try {
             Set<String> lacking = lackingIn(topic);
-            return lacking.isEmpty() ? Optional.empty() : Optional.of(warningAbout("the results of " + lacking));
+            return lacking.isEmpty() ? Optional.empty() : Optional.of(describe("the results of " + lacking));
         } catch (AuthorizationException unreadable) {
-            return Optional.of(warningAbout("the results") + " (" + unreadable.getMessage() + ")");
+            return Optional.of(describe("the results") + " (" + unreadable.getMessage() + ")");
         }
     }
 
-    private String warningAbout(String results) {
-        return "application " + target.id() + " cannot replay dead letters of " + manifest.applicationId()
-                + ". If any waited at the savepoint, " + results
-                + " lack them for good. Replay them under that id, and restore a new savepoint";
+    private String describe(String results) {
+        return "application " + target.id() + " cannot replay dead letters of "
+                + (isSameLog ? manifest.applicationId() : "another log") + ". If any waited at the savepoint, "
+                + results + " lack them for good. Replay them there, and restore a new savepoint";
     }
 
     /** Returns the topics and stores in which records were skipped. A successor also has dead letters in its copy. */

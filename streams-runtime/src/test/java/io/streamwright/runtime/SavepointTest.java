@@ -150,6 +150,19 @@ final class SavepointTest {
     }
 
     @Test
+    void savepointIsRestoredOnAnotherLog_warnsThatDeadLettersStayBehind() throws InterruptedException {
+        harness.runToEnd(topology(input -> input.groupByKey().reduce(String::concat, Materialized.as("texts"))));
+        Savepoint saved = save("saved");
+
+        try (var other = new AppHarness(directory.resolve("other"))) {
+            assertThat(Savepoints.of(other.settings("errors.dead.letter.queue.topic.name", "dead"))
+                            .restore(saved, RestoreOptions.defaults().startingAt(StartingPoint.earliest())))
+                    .anyMatch(line ->
+                            line.startsWith("WARNING: application app cannot replay dead letters of another log"));
+        }
+    }
+
+    @Test
     void inputOfCallsStartsOver_restoreWarnsOfTheirIdempotencyKeys() throws InterruptedException {
         harness.runToEnd(topology(input -> input.mapValuesAsync(
                 (key, value, call) -> CompletableFuture.completedFuture(value), Async.as("charge"))));
