@@ -420,6 +420,19 @@ final class CompactedInputTest {
                 .contains("tombstones");
     }
 
+    @Test
+    void keysOfATableAreUnknownAndDeleteRetentionIsRaised_warnsAfterTheDefaultRetention() {
+        topology = sumOfTable("all");
+        harness.log().topics().alterConfig("in", Map.of("delete.retention.ms", "604800000"), Set.of());
+        removed.add(2L);
+
+        assertThat(warningsAtGap(harness.log(), 86_399_999)).isEmpty();
+        assertThat(warningsAtGap(harness.log(), 86_400_000))
+                .singleElement()
+                .asString()
+                .contains("tombstones");
+    }
+
     @ParameterizedTest
     @CsvSource({"compact,1", "delete,0"})
     void retentionPassesAGapBeforeItsCheck_warnsIfTheTopicIsCompacted(String policy, int warnings) {

@@ -95,8 +95,10 @@ final class InputLookups {
         return settings(topic).map(known -> known.get(name)).map(Longs::tryParse);
     }
 
-    /** Returns the lag from which a reader is further behind than a compacted topic allows for. */
+    /** Returns the lag from which a reader is further behind than a compacted topic allows for, or did before its setting was raised. */
     long overdueMs(String topic) {
-        return setting(topic, TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(DEFAULT_DELETE_RETENTION_MS);
+        return Math.min(
+                DEFAULT_DELETE_RETENTION_MS,
+                setting(topic, TopicConfig.DELETE_RETENTION_MS_CONFIG).orElse(Long.MAX_VALUE));
     }
 }
