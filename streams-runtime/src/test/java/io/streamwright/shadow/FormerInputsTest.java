@@ -135,6 +135,19 @@ final class FormerInputsTest extends SwitchFixture {
         assertAsks("partial-state", "that a pattern has matched");
     }
 
+    @Test
+    void lenientShadowHasLostAChangelogSinceItsRestore_asks() {
+        Consumer<StreamsBuilder> code =
+                builder -> sumsOf(builder.stream("in")).mapValues(sum -> sum + 1, Materialized.as("view"));
+        startOriginal(code, 100);
+        restore(save());
+        shadow.cluster().topics().delete("next-view-changelog");
+        shadow.changeSetting("streamwright.strict", false);
+        startShadow(code);
+
+        assertAsks("partial-state", "may lack earlier records in [view]");
+    }
+
     private void replaceInput() {
         original.stop(false);
         original.cluster().topics().delete("in");

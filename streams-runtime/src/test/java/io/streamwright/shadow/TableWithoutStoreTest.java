@@ -3,25 +3,32 @@ package io.streamwright.shadow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.Warnings;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes an application that copies a table to its output, and has no store at all. */
 @Tag("slow")
 final class TableWithoutStoreTest extends SwitchFixture {
-    @BeforeEach
-    void copyARow() {
-        startOriginal(builder -> table(builder).toStream().to("out"), 0);
-    }
-
-    @Test
-    void filterIsAddedBeforeTheOutput_deploymentWarns() {
+    @ParameterizedTest
+    @CsvSource({"app,output out is not corrected", "moved,output out keeps outdated rows if"})
+    void filterIsAddedBeforeTheOutput_deploymentWarns(String id, String warning) {
+        copyARow();
+        Savepoint saved = save();
         original.stop(false);
+        original.rename(id);
+        original.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
 
         assertThat(Warnings.of(
                         DeploymentReport.class,
@@ -29,12 +36,35 @@ final class TableWithoutStoreTest extends SwitchFixture {
                                 .filter((key, value) -> value > 0)
                                 .toStream()
                                 .to("out")))))
-                .anyMatch(line -> line.contains("output out is not corrected"));
+                .anyMatch(line -> line.contains(warning));
     }
 
     @Test
-    void lenientShadowAddsAStoreThatCannotBeFilled_switchAsks() {
+    void tableOfAStreamGetsAViewAndAnOutput_deploymentWarnsOfBoth() {
+        startOriginal(builder -> builder.stream("in").toTable().toStream().to("out"), 0);
+        original.stop(false);
+        Topology next = build(builder -> {
+            KTable<String, Long> table = builder.<String, Long>stream("in").toTable();
+            table.toStream().to("out");
+            table.toStream().to("other");
+            table.mapValues(value -> value + 1, Materialized.as("view"));
+        });
+
+        assertThat(Warnings.of(DeploymentReport.class, () -> original.deploy(next)))
+                .anyMatch(line -> line.contains("output other is not filled"))
+                .anyMatch(line -> line.contains("store view is not filled"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lenientShadowAddsAStoreThatCannotBeFilled_switchAsks(boolean anotherInstanceHasCreatedItsChangelog) {
+        copyARow();
         restore(save());
+        if (anotherInstanceHasCreatedItsChangelog) {
+            shadow.cluster()
+                    .topics()
+                    .create(new TopicSpec("next-view-changelog", 2, Map.of("cleanup.policy", "compact")));
+        }
         shadow.changeSetting("streamwright.strict", false);
         startShadow(builder -> {
             KTable<String, Long> table = table(builder);
@@ -43,6 +73,10 @@ final class TableWithoutStoreTest extends SwitchFixture {
         });
 
         assertAsks("partial-state", "may lack earlier records in [view]");
+    }
+
+    private void copyARow() {
+        startOriginal(builder -> table(builder).toStream().to("out"), 0);
     }
 
     private static KTable<String, Long> table(StreamsBuilder builder) {

@@ -111,6 +111,7 @@ public final class DeploymentCheck {
     private final Set<String> missingChangelogs = new HashSet<>();
 
     private Entry.Corrections plannedCorrections = Entry.Corrections.NONE;
+    private Set<String> impaired = Set.of();
     private boolean needsRecording;
     private boolean needsAgeLimits;
     private boolean hasJoined;
@@ -163,6 +164,7 @@ public final class DeploymentCheck {
                                         ? ", which accepts every kind of change of that store"
                                         : "")
                                 + ". Remove it when it is no longer needed"));
+        impaired = comparison.report().impaired();
         needsRecording = mayBeOutdated || comparison.hasChanges();
         follow(comparison.after().fill());
         fills.recorded(comparison.after().stores());
@@ -458,7 +460,7 @@ public final class DeploymentCheck {
         PresentValue.addTo(after, writesCopies ? before : Map.of(), topology, layout, applicationId);
         if (writesCopies) {
             new GapCheck(fillCheck, after, missingChangelogs, fill, report)
-                    .find()
+                    .find(impaired)
                     .addTo(after);
         }
         Deployment described = recorded.withStores(after);

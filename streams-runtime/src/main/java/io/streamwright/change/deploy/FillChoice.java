@@ -186,23 +186,27 @@ final class FillChoice {
 
     private boolean mayHaveRows(TableOperator table) {
         return tables.before(table).stream()
-                .anyMatch(other -> other.store().map(changes::mayHaveRows).orElseGet(() -> isConsumedSource(other)));
+                .anyMatch(other -> other.store()
+                        .map(changes::mayHaveRows)
+                        .orElseGet(() -> !other.isDerived() && hasConsumedInput(other)));
     }
 
-    private boolean isConsumedSource(TableOperator table) {
-        return table.kind() == Kind.SOURCE
-                && flow.to(Set.of(table.node())).stream().anyMatch(changes::hasConsumed);
+    private boolean hasConsumedInput(TableOperator table) {
+        return flow.to(Set.of(table.node())).stream().anyMatch(changes::hasConsumed);
     }
 
     private void reportMissingRows(TableOperator table, String name) {
-        if (changes.isNew(name)
-                && changes.lacksChangelog(name)
-                && tables.before(table).stream().anyMatch(this::isConsumedSource)) {
+        if (!changes.isNew(name) || !changes.lacksChangelog(name)) {
+            return;
+        }
+        if (tables.before(table).stream().anyMatch(other -> other.kind() == Kind.SOURCE && hasConsumedInput(other))) {
             report.incompatible(
                     OUTDATED,
                     name,
                     "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as,"
                             + " and restore it from its topic with topology.optimization=reuse.ktable.source.topics");
+        } else {
+            report.doubtful(name, "is not filled, because no store before it has its rows");
         }
     }
 

@@ -29,10 +29,12 @@ record GapCheck(
         Set<String> missingChangelogs,
         Fill fill,
         DeploymentReport report) {
-    StateGaps find() {
+    /** Takes what the start has found impaired before it created its topics, which hide some of those findings. */
+    StateGaps find(Set<String> impairedBefore) {
+        Set<String> impaired = Sets.union(impairedBefore, report.impaired());
         StateGaps former = StateGaps.in(facts.before());
         Set<String> stores = facts.topology().stores().keySet();
-        Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), report.impaired())));
+        Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), impaired)));
         var flow = new Flow(facts.topology());
         Set<String> reached = facts.consumed().keySet().stream()
                 .flatMap(source -> flow.from(source).stream())
@@ -54,7 +56,7 @@ record GapCheck(
             }
         });
         gaps.removeAll(fill.targets());
-        return new StateGaps(gaps, Sets.union(former.abandoned(), Sets.difference(report.impaired(), stores)));
+        return new StateGaps(gaps, Sets.union(former.abandoned(), Sets.difference(impaired, stores)));
     }
 
     private boolean continuesChangelog(StoreNode store) {
@@ -64,8 +66,12 @@ record GapCheck(
                 .map(topic -> topic.resolve(facts.applicationId()))
                 .filter(topic -> facts.existing().contains(topic) && !missingChangelogs.contains(topic))
                 .isPresent();
-        if (old == null || next == null) { // Kafka Streams records no stores, and custom stores have no description
-            return hadChangelog && (next == null || facts.before().isEmpty());
+        if (old == null || next == null) { // of a custom store, only the changelog is recorded
+            return hadChangelog
+                    && facts.before()
+                            .containsKey(StoreRecord.nameOfTopic(
+                                    facts.applicationId(),
+                                    store.changelog().orElseThrow().resolve(facts.applicationId())));
         }
         // Another instance may have created and recorded it since this one began.
         return !old.isOrphaned()

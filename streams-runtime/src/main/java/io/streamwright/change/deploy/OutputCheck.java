@@ -168,11 +168,12 @@ final class OutputCheck {
         Set<String> added =
                 Sets.filter(now.stores(), store -> !isInUse(before.stores().get(store)));
         if (removed.isEmpty() || added.isEmpty()) {
-            // A restore under a new id leaves no outputs recorded either, but has said that it corrects none.
-            if (InputReaders.areOfEarlierRelease(writers) && path.mayOmitKeys()) {
+            // A restore under a new id leaves no outputs recorded either, but has named those of its stores.
+            boolean isUntold = writers.isEmpty() ? hasConsumedInput(path) : InputReaders.areOfEarlierRelease(writers);
+            if (isUntold && path.mayOmitKeys()) {
                 report.warning("output " + name + " keeps outdated rows if this deployment has changed the operators "
                         + now.steps()
-                        + " before it, which the earlier release did not record. If they are unchanged, nothing is to be done. "
+                        + " before it, which no earlier run has recorded. If they are unchanged, nothing is to be done. "
                         + TableOutput.remedy(name));
             }
             return Optional.of(now);
@@ -423,8 +424,8 @@ final class OutputCheck {
                 && tablesBefore(path)
                         .anyMatch(table -> table.kind() == TableOperator.Kind.SOURCE
                                 || table.store()
-                                        .filter(store -> isInUse(before.stores().get(store)))
-                                        .isPresent());
+                                        .map(store -> isInUse(before.stores().get(store)))
+                                        .orElse(!table.isDerived()));
     }
 
     private boolean hasConsumedInput(OutputPath path) {
