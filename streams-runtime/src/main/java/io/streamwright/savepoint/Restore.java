@@ -24,6 +24,7 @@ import io.streamwright.task.time.MovedTimes;
 import io.streamwright.topology.SinkDefinition;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -158,12 +159,8 @@ record Restore(
                 offsets.put(partition, saved.committed());
             } else if (topic.role() != Role.CHANGELOG) {
                 String metadata = isOfSink
-                        ? metadataOfSink(new FormerTopic(
-                                FormerTopic.idOf(topic.id(), saved.committed()),
-                                saved.committed().offset(),
-                                saved.endOffset(),
-                                copiedBelow,
-                                FormerTopic.lacksWrittenRecords(saved.committed())))
+                        ? metadataOfSink(
+                                FormerTopic.afterRestore(topic.id(), saved.committed(), saved.endOffset(), copiedBelow))
                         : adapted(saved.committed().metadata(), topic.name());
                 offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
             }
@@ -213,9 +210,9 @@ record Restore(
         return bytes == null ? 0 : bytes.length;
     }
 
-    private static String metadataOfSink(FormerTopic former) {
+    private static String metadataOfSink(List<FormerTopic> former) {
         var saved = new SavedTimes();
-        former.save(saved);
+        FormerTopic.save(former, saved);
         return new CommittedTime(CommittedTime.UNKNOWN, Map.of(), saved).encode();
     }
 

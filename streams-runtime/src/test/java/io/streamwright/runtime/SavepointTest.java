@@ -234,6 +234,29 @@ final class SavepointTest {
         assertThat(database.records()).extracting(Record::value).containsExactlyInAnyOrder("a", "b", "c", "d");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void savedAgainBeforeTheSinkHasLeftItsFormerTopic_sinkContinues(boolean runsAfterTheSecondSavepoint)
+            throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        harness.runToEnd(writingTo(database));
+        Savepoint first = save("first");
+        String topic = "app-db-to-sink-repartition";
+        harness.log().topics().delete(topic);
+        tool().restore(first, OVERWRITING);
+        Savepoint second = save("second");
+        if (runsAfterTheSecondSavepoint) {
+            harness.runToEnd(writingTo(database));
+        }
+        harness.log().topics().delete(topic);
+
+        tool().restore(second, OVERWRITING);
+        write(harness, 2_000, "ann=d");
+        harness.runToEnd(writingTo(database));
+
+        assertThat(database.records()).extracting(Record::value).containsExactlyInAnyOrder("a", "b", "c", "d");
+    }
+
     @Test
     void inputHasOtherPartitions_restoreIsRefusedAndChangesNothing() throws InterruptedException {
         harness.runToEnd(concatenation());

@@ -74,7 +74,7 @@ public final class SinkDelivery implements OperatorWork {
     private final Map<String, Long> sinkStarts = new LinkedHashMap<>();
 
     /** The positions of the sinks that are still in the {@link FormerTopic}, by their names. */
-    private final Map<String, Long> formerStarts = new HashMap<>();
+    private final Map<String, FormerTopic.Position> formerStarts = new HashMap<>();
 
     /** Where the task reads from: its committed offset, or the sink's position if that is lower. */
     private long startOffset;
@@ -136,7 +136,7 @@ public final class SinkDelivery implements OperatorWork {
                                 new Lineage(task.topicId(id.join(), startOffset).toString()),
                                 start.join(),
                                 end.join(),
-                                task.former().isPresent())));
+                                !task.former().isEmpty())));
     }
 
     private void opened(List<SinkSession.Opened> sinks, StartPositions.Bounds log) {
@@ -151,7 +151,7 @@ public final class SinkDelivery implements OperatorWork {
                 warnOfFormerRecords(sink.sink());
             }
             if (sink.position().isEmpty() && !formerStarts.isEmpty()) {
-                formerStarts.put(sink.sink(), 0L); // it has written nothing
+                formerStarts.put(sink.sink(), FormerTopic.Position.FIRST); // it has written nothing
             }
             replacesPosition |=
                     sink.hasNewTarget() || !start.equals(sink.position().orElse(log.at(0)));
@@ -170,7 +170,7 @@ public final class SinkDelivery implements OperatorWork {
 
     /** It is no refusal, since a savepoint may be restored beside a new database, or under another id. */
     private void warnOfFormerRecords(String sink) {
-        if (task.former().filter(FormerTopic::hasLeftOutRecords).isPresent()
+        if (task.former().stream().anyMatch(FormerTopic::hasLeftOutRecords)
                 && !topic.refilled().contains(sink)) {
             LOG.warn(
                     "sink {} has no position for {}, and gets only the results after the restored savepoint. If its database lacks"
@@ -182,14 +182,18 @@ public final class SinkDelivery implements OperatorWork {
 
     /** Puts a sink whose position is in the former topic behind the copied records. Rereading those moves it back. */
     private SinkSession.Opened inPresentTopic(SinkSession.Opened sink, StartPositions.Bounds log) {
-        Optional<FormerTopic> former = task.former()
-                .filter(topic -> sink.position().filter(topic::contains).isPresent());
-        if (former.isEmpty() || sink.hasNewTarget() || log.startOffset() > 0) {
+        int generation = Iterables.indexOf(
+                task.former(),
+                former -> sink.position().filter(former::contains).isPresent());
+        if (generation < 0 || sink.hasNewTarget() || log.startOffset() > 0) {
             return sink;
         }
-        formerStarts.put(sink.sink(), sink.position().orElseThrow().offset());
+        formerStarts.put(
+                sink.sink(),
+                new FormerTopic.Position(
+                        generation, sink.position().orElseThrow().offset()));
         return new SinkSession.Opened(
-                sink.sink(), Optional.of(log.at(former.get().copiedBelow())), false);
+                sink.sink(), Optional.of(log.at(task.former().get(0).copiedBelow())), false);
     }
 
     private void goBack(long offset) {
@@ -252,7 +256,7 @@ public final class SinkDelivery implements OperatorWork {
 
     private void findPresentStarts(RawInput raw) {
         formerStarts.forEach((sink, formerStart) -> {
-            if (raw.offset() < requireNonNull(sinkStarts.get(sink)) && FormerTopic.offsetOf(raw) >= formerStart) {
+            if (raw.offset() < requireNonNull(sinkStarts.get(sink)) && !formerStart.covers(raw)) {
                 sinkStarts.put(sink, raw.offset());
                 if (raw.offset() < position.offset()) {
                     position = new SinkPosition(raw.offset(), lineage.topicId());

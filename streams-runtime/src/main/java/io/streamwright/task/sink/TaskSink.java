@@ -39,7 +39,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
     private final SkippedRecords skipped = new SkippedRecords();
 
     private @Nullable SinkDelivery delivery;
-    private Optional<FormerTopic> former = Optional.empty();
+    private List<FormerTopic> former = List.of();
     private Optional<Uuid> substituteId = Optional.empty();
 
     /** The sink's position when the last commit began. It outlasts a rewind, so that each write is progress only once. */
@@ -124,7 +124,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
                 .map(SubstituteId.RECORDED::withLowerHalf);
     }
 
-    Optional<FormerTopic> former() {
+    List<FormerTopic> former() {
         return former;
     }
 
@@ -162,7 +162,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
         if (delivery != null) {
             skipped.save(saved, offsetOf(queue()));
             retention.save(saved);
-            former.ifPresent(topic -> topic.save(saved));
+            FormerTopic.save(former, saved);
             substituteId.ifPresent(id -> saved.put(SUBSTITUTE_ID, id.getLeastSignificantBits()));
         }
     }
