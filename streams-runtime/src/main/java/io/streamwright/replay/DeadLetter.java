@@ -44,7 +44,7 @@ public final class DeadLetter {
         SUPERSEDED("its table has a newer row or a deletion"),
         /** The record is a row of a table, and its topic does not show whether there is a newer one. Or an edit may have outdated the record. */
         UNORDERED(
-                "its table may have a newer row: that has other keys or inputs, or the topic no longer has the record, or a savepoint was edited since."
+                "its table may have a newer row: that has other keys or inputs, or the topic has lost records, or a savepoint was edited since."
                         + " If only the later records of the same key in that topic matter, replay it with --accept "
                         + DeadLetterQueue.UNORDERED_ROWS);
 

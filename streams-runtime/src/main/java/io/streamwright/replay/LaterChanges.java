@@ -81,7 +81,14 @@ final class LaterChanges {
             case WAITING ->
                 Stream.concat(outdated(deadLetter, DeadLetterHeaders.OUTDATED), ofReplay(deadLetter).stream())
                         .toList();
-            case NO_SOURCE, DERIVED, UNAVAILABLE, SUPERSEDED, UNORDERED ->
+            case UNORDERED ->
+                Stream.concat(
+                                outdated(deadLetter, DeadLetterHeaders.OUTDATED, DeadLetterHeaders.AGGREGATIONS),
+                                deadLetter.source().stream()
+                                        .map(source -> "the tables on topic " + source.topic()
+                                                + " may lack rows that are left out as UNORDERED"))
+                        .toList();
+            case NO_SOURCE, DERIVED, UNAVAILABLE, SUPERSEDED ->
                 outdated(deadLetter, DeadLetterHeaders.OUTDATED, DeadLetterHeaders.AGGREGATIONS)
                         .toList();
         };

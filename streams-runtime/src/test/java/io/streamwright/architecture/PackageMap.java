@@ -60,7 +60,7 @@ final class PackageMap {
             control       : . errors topology loop log store rows assign
             change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
             change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph control
-            change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill
+            change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill change.input
             change.edit   : PUBLIC topology loop log store transaction task task.input task.graph task.rollback
             change.input  : topology log assign control loop store task.input
             change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input change.correct

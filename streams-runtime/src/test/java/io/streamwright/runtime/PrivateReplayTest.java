@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
@@ -210,6 +211,36 @@ final class PrivateReplayTest {
 
         assertThat(run()).isEmpty();
         assertThat(statuses()).containsExactly(Status.SUPERSEDED);
+    }
+
+    @Test
+    void tombstoneHasExpiredInAnotherPartition_keyStaysDeleted() throws InterruptedException {
+        String key = IntStream.range(0, 100)
+                .mapToObj(number -> "key " + number)
+                .filter(name -> KeyPartitioner.partition(name.getBytes(UTF_8), 2) == 1)
+                .findFirst()
+                .orElseThrow();
+        builder.table("rows", Consumed.with(null, picky), Materialized.as("rows"))
+                .toStream()
+                .to("out");
+        harness.write("rows", key, "bad");
+        run();
+        Savepoints.of(settings).rescale(Rescaling.to(2), directory.resolve("first"));
+        harness.write("rows", key, null);
+        run();
+        harness.log()
+                .topics()
+                .alterConfig(
+                        "rows",
+                        Map.of("cleanup.policy", "compact", "delete.retention.ms", "0", "max.compaction.lag.ms", "1"),
+                        Set.of());
+        await().atMost(AppHarness.LONG).until(() -> harness.read("rows").size() == 1);
+
+        fixAndReplay();
+
+        assertThat(run()).isEmpty();
+        assertThat(statuses()).containsExactly(Status.UNORDERED);
+        assertThat(warnings).anyMatch(warning -> warning.startsWith("the tables on topic rows may lack"));
     }
 
     @Test

@@ -105,7 +105,7 @@ public final class RetainedInput {
                 .toList();
     }
 
-    static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
+    public static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
         return from(log, Map.of(partition, offset)).get(0);
     }
 
@@ -128,8 +128,9 @@ public final class RetainedInput {
         Set<String> ofStreams = readers.storesOn(topic, InputUse.RECORDS, InputUse.UPDATES);
         List<InputLoss> losses = new ArrayList<>();
         try {
-            MissingKeys missing =
-                    !ofTables.isEmpty() && mayLackTombstones(state) ? missingKeys(state, () -> this) : MissingKeys.NONE;
+            MissingKeys missing = !ofTables.isEmpty() && !state.equals(State.EMPTY) && mayLackTombstones()
+                    ? missingKeys(state, () -> this)
+                    : MissingKeys.NONE;
             if (missing != MissingKeys.NONE) {
                 // Only a missing key is proof, and without the settings retention explains that as well.
                 losses.add(loss(
@@ -151,9 +152,9 @@ public final class RetainedInput {
         return losses;
     }
 
-    private boolean mayLackTombstones(State state) {
-        return !state.equals(State.EMPTY)
-                && removalIn(offset, tombstoneHorizon().orElse(endOffset)).isPresent();
+    /** Returns whether a tombstone from the offset on may have expired. */
+    public boolean mayLackTombstones() {
+        return removalIn(offset, tombstoneHorizon().orElse(endOffset)).isPresent();
     }
 
     /** Compares each table's keys with the input, which it gets after them. */
@@ -240,7 +241,7 @@ public final class RetainedInput {
         // Retention explains a missing key too, so after that the settings must point to the cleaner.
         boolean isSuspect =
                 startOffset > 0 ? isOverdue && mayBeCompacted() : isOverdue || gap.ageMs() >= MIN_DELETE_RETENTION_MS;
-        if (!isSuspect || !(isGapDeleted() || mayLackTombstones(state))) {
+        if (!isSuspect || !(isGapDeleted() || mayLackTombstones())) {
             return false;
         }
         // The task runs on, so its keys may come from beyond the former end.

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.hash.HashCode;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.Origin;
@@ -30,7 +31,8 @@ import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Finds out whether skipped records are still the last ones of their keys. That is certain only while the topic has the record
- * itself, since compaction removes it before any later tombstone.
+ * itself, since compaction removes it before any later tombstone. Another partition, to which a rescale may have moved the key, must have
+ * kept all of its tombstones since.
  *
  * <p>Blocks. Confined to one thread.
  */
@@ -118,8 +120,13 @@ public final class LaterRecords {
 
         long startOffset =
                 requireNonNull(log.topics().startOffsets(Set.of(partition)).get(partition));
+        Map<Long, Boolean> lacksTombstonesFrom = new HashMap<>();
         for (Replay replay : replays) {
-            boolean isMissing = replay.source().equals(partition) && !hasSameValue.getOrDefault(replay.id(), false);
+            boolean isMissing = replay.source().equals(partition)
+                    ? !hasSameValue.getOrDefault(replay.id(), false)
+                    : lacksTombstonesFrom.computeIfAbsent(
+                            endAtNextRescale(replay, partition),
+                            offset -> RetainedInput.at(log, partition, offset).mayLackTombstones());
             if ((isMissing || startOffset > firstOffset(replay, partition)) && !replay.acceptsUnordered()) {
                 objections.putIfAbsent(replay.id(), ReplayState.UNORDERED);
             }
@@ -149,6 +156,17 @@ public final class LaterRecords {
 
     private static long firstOffset(Replay replay, TopicPartition partition) {
         return replay.source().equals(partition) ? replay.record().offset() : 0;
+    }
+
+    /** Returns the end of a partition at the first rescale after a record; 0 if that is unknown. */
+    private long endAtNextRescale(Replay replay, TopicPartition partition) {
+        return rescales.get().stream()
+                .filter(grown -> grown.topic().equals(partition.topic()))
+                .mapToLong(grown -> Iterables.get(grown.endOffsets(), partition.partition(), 0L))
+                .sorted()
+                .skip(rescalesBefore(replay.source(), replay.record().offset()))
+                .findFirst()
+                .orElse(0);
     }
 
     private boolean isLater(LogRecord record, TopicPartition partition, Replay replay) {

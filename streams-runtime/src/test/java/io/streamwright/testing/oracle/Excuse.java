@@ -25,6 +25,8 @@ enum Excuse {
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
     UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),
     UPDATE_LEFT_OUT("^store (\\S+) may lack"),
+    /** Counts only after a rescale and a cleaning. Otherwise the topic shows whether there is a newer row. */
+    UNORDERED_ROW("^the tables on topic (\\S+) may lack"),
     /** Counts only if dead letters were waiting at the savepoint. */
     STRANDED_DEAD_LETTERS("cannot replay dead letters of .* the results of (\\[.*?])"),
     UPDATE_BEFORE_A_RESET("stores (\\[.*?]) get updates from before a reset"),

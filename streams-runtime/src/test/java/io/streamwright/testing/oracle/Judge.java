@@ -70,6 +70,7 @@ final class Judge {
                                 .anyMatch(dead -> message.contains("timestamp=" + dead.timestamp() + ","));
             case REPLAY_INTO_SESSIONS -> bases.windows().kind() == WindowShape.Kind.SESSION;
             case STRANDED_DEAD_LETTERS -> bugs.waitedAtSavepoint();
+            case UNORDERED_ROW -> tally.hasTaken(Action.RESCALE) && tally.hasTaken(Action.CLEAN);
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;
