@@ -310,6 +310,19 @@ final class FillTest {
     }
 
     @Test
+    void filterIsMaterializedWhileAStreamsStoreIsRemoved_nothingBehindItGetsARecord() throws InterruptedException {
+        run(app -> {
+            to("old", count(app.orders.filter((order, product) -> true), "counts"));
+            app.orders.toStream().groupByKey().count(Materialized.as("updates"));
+        });
+        List<String> results = harness.read("old");
+
+        run(app -> to("old", count(app.orders.filter((order, product) -> true, Materialized.as("all")), "counts")));
+
+        assertThat(harness.read("old")).isEqualTo(results);
+    }
+
+    @Test
     void materializedFilterIsInserted_rebuildsTheCountBehindIt() throws InterruptedException {
         run(app -> to("old", count(app.orders, "counts")));
 

@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import java.util.Collections;
@@ -102,7 +103,7 @@ record StoreChanges(
                 .filter(old -> !Collections.disjoint(old.sources(), sources))
                 .anyMatch(old -> Ancestry.in(old)
                         .map(its -> its.operators().equals(ancestry.operators()))
-                        .orElse(true));
+                        .orElseGet(() -> InputReaders.areOfEarlierRelease(before))); // otherwise no table has fed it
     }
 
     /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
