@@ -159,6 +159,7 @@ final class DeploymentCheckTest {
             crashed.begin();
             crashed.append(partition, 0, new byte[1], null, LogRecord.NO_HEADERS);
             crashed.flush().join();
+            await().until(new DeploymentTopic(harness.log(), "summing")::hasOpenTransaction);
 
             app.run();
 
