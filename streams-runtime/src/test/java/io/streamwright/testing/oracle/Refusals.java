@@ -39,6 +39,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 || next.views().stream()
                         .anyMatch(view -> names(finding, view)
                                 && (wouldLackRows(view, running)
+                                        || mayInheritWindows(view)
                                         || (finding.contains("[outdated:") && mayInheritOrphan(view, running))));
     }
 
@@ -94,9 +95,18 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                                 && (input.operator().readsTopic() || followsSourceWithoutStore(input)));
     }
 
-    /** A new unnamed aggregation can get the generated name of a removed one. That of a stream or of windows cannot be rebuilt. */
+    /** An unnamed aggregation of windows can get the generated name of any earlier one, and cannot be rebuilt. */
+    private boolean mayInheritWindows(View view) {
+        return !view.inputs().isEmpty()
+                && view.hasGeneratedStore()
+                && next.dependsOn(view, Operator.WINDOWED_SUM)
+                && deployed.stream()
+                        .anyMatch(former -> hasUnnamed(former, Operator.SUM) || hasUnnamed(former, Operator.COUNT));
+    }
+
+    /** A new unnamed aggregation of a stream can get the generated name of one that an earlier deployment has removed. */
     private boolean mayInheritOrphan(View view, Version running) {
-        return (view.operator().readsStream() || next.dependsOn(view, Operator.WINDOWED_SUM))
+        return view.operator().readsStream()
                 && view.hasGeneratedStore()
                 && deployed.stream()
                         .flatMap(version -> version.views().stream())

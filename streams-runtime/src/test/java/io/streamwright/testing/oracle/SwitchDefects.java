@@ -14,6 +14,7 @@ import io.streamwright.task.time.OperatorTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +46,17 @@ final class SwitchDefects {
                                     ? offset
                                     : new OffsetAndMetadata(offset.offset(), time.encode());
                         })));
+    }
+
+    /** Hides both the losses that a shadow has recorded, and those that the switch looks for. */
+    static LogClient hidingLostInput(LogClient log) {
+        return plant(
+                emptying(log, "partial"),
+                topics -> Proxies.around(
+                        LogTopics.class,
+                        topics,
+                        (method, arguments, call) ->
+                                method.equals("intactEndOffset") ? OptionalLong.of((long) arguments[2]) : call.get()));
     }
 
     /** Empties a field in the records that describe a shadow. */

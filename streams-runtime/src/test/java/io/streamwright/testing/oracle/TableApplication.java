@@ -161,7 +161,6 @@ final class TableApplication implements Application {
     public boolean allows(Action action) {
         return switch (action) {
             case REPLAY -> bugs.haveStruck();
-            // The dead letters of the former id are those of another application.
             case RESCALE -> readsAllInputs();
             default -> true;
         };
