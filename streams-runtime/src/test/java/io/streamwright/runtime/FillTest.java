@@ -323,6 +323,25 @@ final class FillTest {
     }
 
     @Test
+    void unnamedCountPassesToAnotherTableOfItsSubTopology_isRebuilt() throws InterruptedException {
+        harness.write("others", "x1", "rum");
+        Views joined = app -> app.orders.join(app.others, String::concat);
+        run(joined.and(app -> to(
+                "old",
+                app.orders
+                        .groupBy((key, product) -> KeyValue.pair(product, key))
+                        .count())));
+
+        run(joined.and(app -> to(
+                "new",
+                app.others
+                        .groupBy((key, product) -> KeyValue.pair(product, key))
+                        .count())));
+
+        assertThat(table("new")).isEqualTo("{rum=1}");
+    }
+
+    @Test
     void materializedFilterIsInserted_rebuildsTheCountBehindIt() throws InterruptedException {
         run(app -> to("old", count(app.orders, "counts")));
 

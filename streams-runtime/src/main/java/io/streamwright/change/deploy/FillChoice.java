@@ -211,14 +211,14 @@ final class FillChoice {
     }
 
     private boolean isOutdated(TableOperator table, String name) {
-        if (followsRebuild(table) || hasChangedHands(table, name)) {
-            return true;
-        }
         Ancestry now = ancestryOf(table);
         Optional<Ancestry> other = changes.ancestryOf(name)
                 .filter(old -> !old.operators().equals(now.operators())
                         || Sets.symmetricDifference(old.stores(), now.stores()).stream()
                                 .anyMatch(changes::isKept));
+        if (followsRebuild(table) || hasChangedHands(table, name, other.isPresent())) {
+            return true;
+        }
         if (other.isPresent()
                 && Sets.symmetricDifference(other.get().stores(), now.stores()).stream()
                         .anyMatch(changes::isAddedOrRemoved)) {
@@ -237,11 +237,12 @@ final class FillChoice {
     }
 
     /** Doubt is enough, since a rebuild is refused if it would lose anything. */
-    private boolean hasChangedHands(TableOperator table, String name) {
-        boolean isProven = !table.isBuffer() && owners.proofOfChange(name).isPresent();
+    private boolean hasChangedHands(TableOperator table, String name, boolean hasOtherAncestry) {
+        boolean isProven = !table.isBuffer()
+                && (owners.proofOfChange(name).isPresent() || (hasOtherAncestry && owners.isUnnamed(name)));
         if (isProven && owners.keepsAllNames()) {
             report.warning("store " + name
-                    + " is rebuilt, because unnamed operators have swapped places. If an instance of the previous"
+                    + " is rebuilt, because unnamed operators have swapped places or inputs. If an instance of the previous"
                     + " version still runs, stop all instances, and rebuild the store again by naming it");
         }
         return isProven || owners.hasAddedOrRemovedTwin(name, changes::isSurelyAdded);
