@@ -53,6 +53,9 @@ interface Application extends AutoCloseable {
     /** Spreads records over the coming time. */
     void produce(Step step, long durationMs);
 
+    /** Mends functions that would fail for records which are still to come. */
+    default void fixFunctions() {}
+
     /** Lets retention and compaction remove records. */
     void clean(Step step);
 

@@ -233,6 +233,7 @@ final class Switches implements AutoCloseable {
         application.startIfStopped();
         if (!attempt(step, shadow::tolerates)) {
             tally.meet(Situation.SWITCH_DECLINED);
+            application.fixFunctions(); // or a first dead letter could come between the replay and the savepoint
             if (application.allows(Action.REPLAY) && hasTaken(Action.SKIP, Action.REPLAY)) {
                 replayAll();
             }

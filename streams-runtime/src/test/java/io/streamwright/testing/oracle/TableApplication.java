@@ -390,6 +390,11 @@ final class TableApplication implements Application {
         return isDone;
     }
 
+    @Override
+    public void fixFunctions() {
+        bugs.fix();
+    }
+
     /** Adds a partition to the inputs. */
     @Override
     public boolean rescale(Step step, Predicate<Rescaling> command) {
