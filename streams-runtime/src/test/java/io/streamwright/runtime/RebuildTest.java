@@ -158,6 +158,17 @@ final class RebuildTest {
         assertThat(warningsOf(tallies("b a"))).doesNotContain("another operator");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void removedUnnamedStoreIsUsedAgain_warnsOfItsOwnerIfTheOutputDiffers(String output) {
+        harness.write("events", "ann", "x");
+        run(tallies("a"));
+        run(builder -> builder.stream("events").to("a"));
+
+        assertThat(warningsOf(tallies(output)).contains("has the rows of another operator if"))
+                .isEqualTo(output.equals("b"));
+    }
+
     @Test
     void outputsDoNotTellUnnamedStoresApart_warns() {
         harness.write("events", "ann", "x");

@@ -136,13 +136,18 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a store of the previous deployment may have changed hands. */
-    boolean isInDoubt(String store) {
-        StoreRecord old = used().get(store);
+    /** Returns whether a store may have changed hands. */
+    private boolean isInDoubt(String store) {
+        StoreRecord old = before.get(store);
         if (old == null || !canChangeHands(store)) {
             return false;
         }
         StoreRecord next = requireNonNull(now.get(store));
+        if (old.isOrphaned()) { // the peers of its time are not on record
+            return old.outputs().isEmpty()
+                    ? !Surroundings.match(old, next).orElse(true)
+                    : !reaches(now, store, old.outputs());
+        }
         Set<String> keptOutputs = Sets.intersection(old.outputs(), next.outputs());
         return hasAddedOrRemovedTwin(store, other -> !used().containsKey(other))
                 || (!Surroundings.match(old, next).orElse(false)
