@@ -19,20 +19,22 @@ import org.apache.kafka.common.TopicPartition;
  * @param inputs the partition counts of the topics whose tasks take part. The entry has them as a store does, so that a restore renames them
  * @param toolOffsets the offsets without metadata when it began. A tool that sets offsets erases a task's progress
  * @param earlier the targets of earlier fills, whose rows may still be in topics
+ * @param racing the {@linkplain Fill#quiet quiet} targets of this fill and earlier ones whose rows pass topics, where a deletion can overtake them
  */
 public record RecordedFill(
         Fill fill,
         String topology,
         Map<String, Integer> inputs,
         Map<TopicPartition, Long> toolOffsets,
-        Set<String> earlier) {
+        Set<String> earlier,
+        Set<String> racing) {
     /** No store can have this name. */
     static final String NAME = "application fill";
 
     /** Describes a fill that follows no other. */
     public RecordedFill(
             Fill fill, String topology, Map<String, Integer> inputs, Map<TopicPartition, Long> toolOffsets) {
-        this(fill, topology, inputs, toolOffsets, Set.of());
+        this(fill, topology, inputs, toolOffsets, Set.of(), Set.of());
     }
 
     public static Optional<RecordedFill> in(Map<String, StoreRecord> records) {
@@ -48,16 +50,28 @@ public record RecordedFill(
                         entry.isCopy() ? "" : entry.notes().getOrDefault("topology", ""),
                         entry.inputs(),
                         offsets(entry.noted("tool.offsets")),
-                        entry.noted("earlier")));
+                        entry.noted("earlier"),
+                        entry.noted("racing")));
     }
 
-    public RecordedFill after(Set<String> earlierTargets) {
-        return new RecordedFill(fill, topology, inputs, toolOffsets, ImmutableSortedSet.copyOf(earlierTargets));
+    public RecordedFill inTransit(Set<String> earlierTargets, Set<String> racingTargets) {
+        return new RecordedFill(
+                fill,
+                topology,
+                inputs,
+                toolOffsets,
+                ImmutableSortedSet.copyOf(earlierTargets),
+                ImmutableSortedSet.copyOf(racingTargets));
     }
 
     /** Returns the targets that may still lack rows. */
     public Set<String> incomplete() {
         return Sets.union(fill.targets(), earlier);
+    }
+
+    /** Returns the targets that may still lack rows which their outputs have. */
+    public Set<String> quiet() {
+        return Sets.union(fill.quiet(), racing);
     }
 
     StoreRecord toRecord() {
@@ -78,7 +92,8 @@ public record RecordedFill(
                         topology,
                         "tool.offsets",
                         text(toolOffsets)));
-        return earlier.isEmpty() ? entry : entry.noting("earlier", earlier);
+        StoreRecord withEarlier = earlier.isEmpty() ? entry : entry.noting("earlier", earlier);
+        return racing.isEmpty() ? withEarlier : withEarlier.noting("racing", racing);
     }
 
     private static String text(Map<TopicPartition, Long> offsets) {

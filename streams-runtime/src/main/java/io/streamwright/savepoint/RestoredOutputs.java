@@ -106,8 +106,7 @@ final class RestoredOutputs implements AutoCloseable {
                         .keySet(),
                 Obstacle.UNLOGGED.text());
         before.fill()
-                .ifPresent(running -> running.fill()
-                        .quiet()
+                .ifPresent(running -> running.quiet()
                         .forEach(store -> warn(outputsOf(store), "store " + store + " was still being filled")));
     }
 

@@ -103,7 +103,12 @@ final class RandomEntries {
 
     RecordedFill fill() {
         return new RecordedFill(
-                new Fill(number(), names(), names(), names(), offsets()), name(), byName(this::count), offsets());
+                new Fill(number(), names(), names(), names(), offsets()),
+                name(),
+                byName(this::count),
+                offsets(),
+                names(),
+                names());
     }
 
     private StoreRecord store() {

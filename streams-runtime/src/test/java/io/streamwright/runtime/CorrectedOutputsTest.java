@@ -603,6 +603,31 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void restartComesWhileTheRowsForAJoinsNewStoreAreInItsTopics_outputGetsADeletion() {
+        run(
+                (orders, others) -> to(orders.leftJoin(
+                        others, product -> "p" + product, (order, other) -> order, TableJoined.as("join"))),
+                "a=1");
+        View stored = (orders, others) -> to(orders.leftJoin(
+                others,
+                product -> "p" + product,
+                (order, other) -> order,
+                TableJoined.as("join"),
+                Materialized.as("joined")));
+        app.cluster().holdFetches(partition -> partition.topic().endsWith("-registration-topic"), 30_000);
+        deploy(build(stored));
+        write("orders", "a=");
+        app.runFor(25_000);
+        app.stop(false);
+
+        deploy(build(stored));
+        app.runFor(30_000);
+
+        assertThat(table()).isEmpty();
+        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
+    }
+
+    @Test
     void sameCodeStartsDuringTheFillOfAReturnedOutput_keepsTheCorrections() {
         View joined = (orders, others) -> to(orders.leftJoin(orders.mapValues(product -> product), Long::sum));
         run(joined, "a=1");

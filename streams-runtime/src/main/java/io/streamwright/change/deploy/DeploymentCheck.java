@@ -312,8 +312,8 @@ public final class DeploymentCheck {
     private void follow(Optional<RecordedFill> next) {
         var lookups = new LookupWait(
                 topology, applicationId, next.map(RecordedFill::incomplete).orElse(Set.of()));
-        transit = next.map(recorded -> new RowTransit(recorded, lookups));
-        fills.await(lookups);
+        transit = next.map(recorded -> new RowTransit(recorded, lookups, topology.tables(), applicationId));
+        fills.await(lookups, next.map(RecordedFill::racing).orElse(Set.of()));
         needsAgeLimits = next.isPresent();
         fills.follow(next.map(RecordedFill::fill).orElse(Fill.NONE));
     }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -55,10 +56,18 @@ record FillCheck(
         Set<String> earlier = Sets.difference(
                 RecordedFill.in(before).map(RecordedFill::incomplete).orElse(Set.of()),
                 next.map(RecordedFill::fill).orElse(Fill.NONE).targets());
-        return new LookupWait(topology, applicationId, earlier).isOver()
+        Set<String> awaited = new LookupWait(topology, applicationId, earlier).isOver() ? Set.of() : earlier;
+        Set<String> racing = Stream.concat(next.stream(), RecordedFill.in(before).stream())
+                .flatMap(fill -> fill.quiet().stream())
+                .filter(store -> topology.tables()
+                        .ofStore(store)
+                        .filter(table -> table.isDerived() && !table.isLocal())
+                        .isPresent())
+                .collect(Collectors.toSet());
+        return awaited.isEmpty() && racing.isEmpty()
                 ? next
                 : Optional.of(next.orElseGet(() -> offsets().begin(Fill.NONE, topology, layout))
-                        .after(earlier));
+                        .inTransit(awaited, racing));
     }
 
     private Optional<RecordedFill> choose(

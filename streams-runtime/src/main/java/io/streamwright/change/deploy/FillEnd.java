@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a fill from the deployment record once all tasks have done their part, and no lookup waits for its rows. From then
+ * Removes a fill from the deployment record once all tasks have done their part, and its {@link RowTransit} is over. From then
  * on, nothing depends on their offset metadata, which tools and Kafka Streams erase.
  *
  * <p>Thread-safe: one check runs at a time.

@@ -114,8 +114,10 @@ final class OutputCheck {
     /** Until its fill ends, a store that only materializes an operator lacks rows that the output has. */
     private boolean isBehindUnfinishedStore(TableOutput output) {
         return before.fill()
-                .filter(former -> !Collections.disjoint(former.fill().quiet(), output.stores()))
-                .filter(former -> !new FillOffsets(facts.committed().get()).isFinished(former, facts.existing()))
+                .map(former -> new FillOffsets(facts.committed().get()).isFinished(former, facts.existing())
+                        ? former.racing()
+                        : former.quiet())
+                .filter(unfinished -> !Collections.disjoint(unfinished, output.stores()))
                 .isPresent();
     }
 

@@ -3,7 +3,9 @@ package io.streamwright.change.deploy;
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
+import io.streamwright.topology.Tables;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +13,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Follows the rows of a fill through their topics, and ends the {@link LookupWait} when they are applied.
+ * Follows the rows of a fill through their topics, and ends the {@link LookupWait} when they are applied. The record of the fill
+ * stays until then if it has {@linkplain RecordedFill#racing racing} targets, since an instance that starts meanwhile must know those.
  *
  * <p>Once all rows are sent, each round notes the ends of the carriers and waits until they are committed, which takes every row at
  * least one topic further. The number of rounds is limited, because another instance may already have let new input in.
@@ -24,26 +27,34 @@ final class RowTransit {
 
     private final RecordedFill recorded;
     private final LookupWait lookups;
+    private final Set<String> carriers;
 
     private Map<TopicPartition, Long> ends = Map.of();
     private int roundsToBegin;
+    private boolean isOver;
 
-    RowTransit(RecordedFill recorded, LookupWait lookups) {
+    RowTransit(RecordedFill recorded, LookupWait lookups, Tables tables, String applicationId) {
         this.recorded = recorded;
         this.lookups = lookups;
-        this.roundsToBegin = ROUNDS_PER_CARRIER * lookups.carriers().size();
+        this.carriers = new HashSet<>(lookups.carriers());
+        for (String store : recorded.racing()) {
+            LookupWait.carriersOf(store, tables, recorded.racing())
+                    .forEach(topic -> carriers.add(topic.resolve(applicationId)));
+        }
+        this.isOver = carriers.isEmpty();
+        this.roundsToBegin = ROUNDS_PER_CARRIER * carriers.size();
     }
 
     RecordedFill recorded() {
         return recorded;
     }
 
-    /** Takes offsets that were just read, and returns whether no lookup waits any more. */
+    /** Takes offsets that were just read, and returns whether nothing waits for the rows any more. */
     boolean advance(FillOffsets offsets, Set<String> existing, LogTopics topics) {
-        if (lookups.isOver() || !offsets.areRowsSent(recorded, existing)) {
-            return lookups.isOver();
+        if (isOver || !offsets.areRowsSent(recorded, existing)) {
+            return isOver;
         }
-        List<TopicPartition> partitions = topics.partitionCounts(lookups.carriers()).entrySet().stream()
+        List<TopicPartition> partitions = topics.partitionCounts(carriers).entrySet().stream()
                 .flatMap(topic -> IntStream.range(0, topic.getValue())
                         .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
                 .toList();
@@ -54,9 +65,10 @@ final class RowTransit {
             roundsToBegin--;
         }
         if (hasReachedEnds(read)) { // those of the last round, or the carriers are empty
+            isOver = true;
             lookups.end();
         }
-        return lookups.isOver();
+        return isOver;
     }
 
     private boolean hasReachedEnds(Map<TopicPartition, Long> read) {

@@ -72,7 +72,13 @@ final class FillRouter implements Router {
 
     private long deliveries;
 
-    FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes, Optional<LookupWatch> lookups) {
+    FillRouter(
+            FillPlan plan,
+            Set<String> racingStores,
+            SubTopology part,
+            TaskContext task,
+            NodeCalls nodes,
+            Optional<LookupWatch> lookups) {
         this.lookups = lookups;
         this.plan = plan;
         this.nodes = nodes;
@@ -90,7 +96,7 @@ final class FillRouter implements Router {
                                             .resolve(task.environment().applicationId()),
                                     any -> new HashSet<>())
                             .addAll(plan.targets().contains(table) ? Set.of(reader) : Set.of()));
-            if (plan.isQuiet(table) && !table.isLocal() && own.contains(table.node())) {
+            if (table.store().filter(racingStores::contains).isPresent() && own.contains(table.node())) {
                 racing.add(table.node());
             }
         }

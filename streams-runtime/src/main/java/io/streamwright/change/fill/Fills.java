@@ -23,6 +23,7 @@ public final class Fills {
     // Volatile: set by the thread that checks the deployment.
     private volatile FillPlan plan;
     private volatile Optional<LookupWait> lookups = Optional.empty();
+    private volatile Set<String> racing = Set.of();
     private volatile AgeLimits ageLimits = AgeLimits.NONE;
     private volatile Map<String, StoreRecord> recorded = Map.of();
 
@@ -36,8 +37,9 @@ public final class Fills {
         plan = new FillPlan(topology, fill);
     }
 
-    /** Sets the wait of the lookups, before any task opens. */
-    public void await(LookupWait wait) {
+    /** Sets the wait of the lookups, and the stores whose rows race with their deletions, before any task opens. */
+    public void await(LookupWait wait, Set<String> racingStores) {
+        racing = racingStores;
         lookups = Optional.of(wait);
     }
 
@@ -71,7 +73,7 @@ public final class Fills {
         if (watch.isEmpty()) {
             task.addKeeper(LookupWatch.ofEndedFill(task.context().environment().taskId()));
         }
-        var router = new FillRouter(current, part, task.context(), task.nodes(), watch);
+        var router = new FillRouter(current, racing, part, task.context(), task.nodes(), watch);
         var fill = new TaskFill(current, ageLimits, task, router);
         task.addKeeper(fill);
         task.addSource(fill);

@@ -87,7 +87,8 @@ public final class LookupWait {
         }
     }
 
-    private static List<TopicRef> carriersOf(String store, Tables tables, Set<String> incomplete) {
+    /** Returns the topics that the rows of some incomplete stores pass on their way to a store. */
+    public static List<TopicRef> carriersOf(String store, Tables tables, Set<String> incomplete) {
         return tables.ofStore(store).stream()
                 .flatMap(table -> Stream.concat(Stream.of(table), tables.before(table).stream()))
                 .filter(table -> table.store().filter(incomplete::contains).isPresent())
