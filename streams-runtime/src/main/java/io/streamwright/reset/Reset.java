@@ -81,7 +81,7 @@ final class Reset {
         kept.forEach(topic -> check.need(topic, READ, WRITE));
         SortedSet<String> internal = selected(inventory.own());
         repair.needToDelete(internal);
-        named.forEach(topic -> check.need(topic, READ));
+        Sets.union(named, options.inputTopics().orElseGet(inventory::inputs)).forEach(topic -> check.need(topic, READ));
         check.requireAcls();
         requireExisting(named);
 

@@ -5,6 +5,7 @@ import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -123,6 +124,22 @@ final class RestrictedRepairTest {
         assertThat(internalSettings().get("app-versions-changelog"))
                 .containsEntry("cleanup.policy", "compact")
                 .containsEntry("min.compaction.lag.ms", Long.toString(Long.MAX_VALUE));
+    }
+
+    @Test
+    void inputWithoutOffsetsMayNotBeRead_resetChangesNothing() throws InterruptedException {
+        operators = builder -> {
+            sum(builder.stream("in"));
+            builder.stream("mid").to("out");
+        };
+        pay(1);
+        assertThat(harness.log().topics().lastCommittedOffsets("app").keySet())
+                .noneMatch(input -> MID.contains(input.topic()));
+        user.without(MID::contains, READ);
+
+        assertThatThrownBy(() -> run(reset())).hasMessageContaining("READ on topic mid");
+
+        assertThat(pay(1)).containsOnly(2L);
     }
 
     static Stream<Arguments> limits() {
