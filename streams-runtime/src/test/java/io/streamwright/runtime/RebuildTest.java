@@ -140,7 +140,7 @@ final class RebuildTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a b, a", "b, b", "b:named a:" + FIRST_STORE + ", a", "b:" + FIRST_STORE + " a:named, b"})
+    @CsvSource({"a b, a", "b:named a:" + FIRST_STORE + ", a", "b:" + FIRST_STORE + " a:named, b"})
     void storeStaysWithItsOperator_keepsItsRowsWithoutAWarning(String after, String output) {
         harness.write("events", "ann", "x");
         run(tallies("a"));
@@ -167,6 +167,17 @@ final class RebuildTest {
 
         assertThat(warningsOf(tallies(output)).contains("has the rows of another operator if"))
                 .isEqualTo(output.equals("b"));
+    }
+
+    /** A renamed output looks like another operator in the same place. */
+    @Test
+    void unnamedStoreKeepsNoneOfItsOutputs_keepsItsRowsAndWarns() {
+        harness.write("events", "ann", "x");
+        run(tallies("a"));
+        harness.write("events", "ann", "x");
+
+        assertThat(warningsOf(tallies("b"))).contains("has the rows of another operator if");
+        assertThat(table("b")).isEqualTo("{ann=2}");
     }
 
     @Test

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Finds the stores whose generated names have passed to other operators.
  *
  * <p><b>Rule: a chosen name is a store's identity. An unnamed operator is known by its outputs</b>, so it has moved if its recorded
- * outputs now belong to another store instead. Where they prove nothing either way, a name is in doubt if the
+ * outputs now belong to another store instead. Where they prove nothing either way, a name is in doubt if all its outputs are replaced, or if the
  * {@link Surroundings} of its store and of another of its kind have both changed. A record of an earlier release has none, and is
  * in doubt if a part of its origin now fits another store instead.
  *
@@ -149,7 +149,11 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
                     : !reaches(now, store, old.outputs());
         }
         Set<String> keptOutputs = Sets.intersection(old.outputs(), next.outputs());
-        return hasAddedOrRemovedTwin(store, other -> !used().containsKey(other))
+        boolean hasOtherOutputs = keptOutputs.isEmpty()
+                && !old.outputs().isEmpty()
+                && !next.outputs().isEmpty();
+        return hasOtherOutputs
+                || hasAddedOrRemovedTwin(store, other -> !used().containsKey(other))
                 || (!Surroundings.match(old, next).orElse(false)
                         && !isProvenByOutputs(store, old, next)
                         && Stream.of(used(), now)
@@ -228,7 +232,7 @@ record NameOwners(Blueprint topology, Map<String, StoreRecord> before, Map<Strin
         } else {
             report.doubtful(
                     store,
-                    "has the rows of another operator if an unnamed one was inserted, removed or moved before it."
+                    "has the rows of another operator if an unnamed one was inserted, removed or moved before it, or has taken its place."
                             + " In that case, give " + remedy);
         }
     }
