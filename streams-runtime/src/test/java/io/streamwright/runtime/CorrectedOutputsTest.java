@@ -628,6 +628,28 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void joinGainsAStoreWhileAStreamWaitsForAnotherFill_bothFillsEnd() {
+        run(
+                (orders, others) -> to(orders.leftJoin(
+                        others, product -> "p" + product, (order, other) -> order, TableJoined.as("join"))),
+                "a=1");
+
+        deploy(build((orders, others) -> {
+            to(orders.leftJoin(
+                    others,
+                    product -> "p" + product,
+                    (order, other) -> order,
+                    TableJoined.as("join"),
+                    Materialized.as("joined")));
+            others.toStream().join(orders.groupBy(KeyValue::pair).count(Materialized.as("counts")), Long::sum);
+        }));
+        write("orders", "a=2");
+        app.runFor(30_000);
+
+        assertExactly("{a=2}");
+    }
+
+    @Test
     void sameCodeStartsDuringTheFillOfAReturnedOutput_keepsTheCorrections() {
         View joined = (orders, others) -> to(orders.leftJoin(orders.mapValues(product -> product), Long::sum));
         run(joined, "a=1");

@@ -5,10 +5,10 @@ import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
 import io.streamwright.topology.Tables;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -27,22 +27,19 @@ final class RowTransit {
 
     private final RecordedFill recorded;
     private final LookupWait lookups;
-    private final Set<String> carriers;
+    private final Rounds ofLookups;
 
-    private Map<TopicPartition, Long> ends = Map.of();
-    private int roundsToBegin;
-    private boolean isOver;
+    /** These come second, because the wait of the lookups can hold their carriers back. */
+    private final Rounds ofRacing;
 
     RowTransit(RecordedFill recorded, LookupWait lookups, Tables tables, String applicationId) {
         this.recorded = recorded;
         this.lookups = lookups;
-        this.carriers = new HashSet<>(lookups.carriers());
-        for (String store : recorded.racing()) {
-            LookupWait.carriersOf(store, tables, recorded.racing())
-                    .forEach(topic -> carriers.add(topic.resolve(applicationId)));
-        }
-        this.isOver = carriers.isEmpty();
-        this.roundsToBegin = ROUNDS_PER_CARRIER * carriers.size();
+        this.ofLookups = new Rounds(lookups.carriers());
+        this.ofRacing = new Rounds(recorded.racing().stream()
+                .flatMap(store -> LookupWait.carriersOf(store, tables, recorded.racing()).stream())
+                .map(topic -> topic.resolve(applicationId))
+                .collect(Collectors.toSet()));
     }
 
     RecordedFill recorded() {
@@ -51,27 +48,48 @@ final class RowTransit {
 
     /** Takes offsets that were just read, and returns whether nothing waits for the rows any more. */
     boolean advance(FillOffsets offsets, Set<String> existing, LogTopics topics) {
-        if (isOver || !offsets.areRowsSent(recorded, existing)) {
-            return isOver;
+        if (!offsets.areRowsSent(recorded, existing) || !ofLookups.advance(offsets, topics)) {
+            return false;
         }
-        List<TopicPartition> partitions = topics.partitionCounts(carriers).entrySet().stream()
-                .flatMap(topic -> IntStream.range(0, topic.getValue())
-                        .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
-                .toList();
-        Map<TopicPartition, Long> read = new HashMap<>(topics.startOffsets(partitions));
-        offsets.committed().forEach((input, offset) -> read.merge(input, offset.offset(), Math::max));
-        if (roundsToBegin > 0 && hasReachedEnds(read)) {
-            ends = topics.endOffsets(partitions);
-            roundsToBegin--;
-        }
-        if (hasReachedEnds(read)) { // those of the last round, or the carriers are empty
-            isOver = true;
-            lookups.end();
-        }
-        return isOver;
+        lookups.end();
+        return ofRacing.advance(offsets, topics);
     }
 
-    private boolean hasReachedEnds(Map<TopicPartition, Long> read) {
-        return ends.entrySet().stream().allMatch(end -> read.getOrDefault(end.getKey(), 0L) >= end.getValue());
+    /** The passage of rows through some carriers. */
+    private static final class Rounds {
+        private final Set<String> carriers;
+
+        private Map<TopicPartition, Long> ends = Map.of();
+        private int roundsToBegin;
+        private boolean isOver;
+
+        Rounds(Set<String> carriers) {
+            this.carriers = carriers;
+            this.roundsToBegin = ROUNDS_PER_CARRIER * carriers.size();
+            this.isOver = carriers.isEmpty();
+        }
+
+        /** Returns whether the rows have passed. */
+        boolean advance(FillOffsets offsets, LogTopics topics) {
+            if (isOver) {
+                return true;
+            }
+            List<TopicPartition> partitions = topics.partitionCounts(carriers).entrySet().stream()
+                    .flatMap(topic -> IntStream.range(0, topic.getValue())
+                            .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
+                    .toList();
+            Map<TopicPartition, Long> read = new HashMap<>(topics.startOffsets(partitions));
+            offsets.committed().forEach((input, offset) -> read.merge(input, offset.offset(), Math::max));
+            if (roundsToBegin > 0 && hasReachedEnds(read)) {
+                ends = topics.endOffsets(partitions);
+                roundsToBegin--;
+            }
+            isOver = hasReachedEnds(read); // those of the last round, or the carriers are empty
+            return isOver;
+        }
+
+        private boolean hasReachedEnds(Map<TopicPartition, Long> read) {
+            return ends.entrySet().stream().allMatch(end -> read.getOrDefault(end.getKey(), 0L) >= end.getValue());
+        }
     }
 }
