@@ -342,6 +342,24 @@ final class FillTest {
     }
 
     @Test
+    void filterIsMaterializedWhileThatOfAnotherTableLosesItsStore_nothingBehindItGetsARecord()
+            throws InterruptedException {
+        Views joined = app -> app.orders.join(app.others, String::concat);
+        run(joined.and(app -> {
+            to("old", app.orders.filter((order, product) -> true));
+            to("new", app.others.filter((key, value) -> true, Materialized.as("former")));
+        }));
+        List<String> results = harness.read("old");
+
+        run(joined.and(app -> {
+            to("old", app.orders.filter((order, product) -> true, Materialized.as("all")));
+            to("new", app.others.filter((key, value) -> true));
+        }));
+
+        assertThat(harness.read("old")).isEqualTo(results);
+    }
+
+    @Test
     void materializedFilterIsInserted_rebuildsTheCountBehindIt() throws InterruptedException {
         run(app -> to("old", count(app.orders, "counts")));
 

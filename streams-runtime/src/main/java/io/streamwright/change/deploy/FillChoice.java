@@ -213,9 +213,7 @@ final class FillChoice {
     private boolean isOutdated(TableOperator table, String name) {
         Ancestry now = ancestryOf(table);
         Optional<Ancestry> other = changes.ancestryOf(name)
-                .filter(old -> !old.operators().equals(now.operators())
-                        || Sets.symmetricDifference(old.stores(), now.stores()).stream()
-                                .anyMatch(changes::isKept));
+                .filter(old -> !old.operators().equals(now.operators()) || changes.haveOtherTables(old, now));
         if (followsRebuild(table) || hasChangedHands(table, name, other.isPresent())) {
             return true;
         }

@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
@@ -98,12 +99,19 @@ record StoreChanges(
 
     /** Returns whether a store that this deployment removes may have been the same operator's. */
     boolean mayReplaceAnother(String store, Ancestry ancestry) {
-        Set<String> sources = Objects.requireNonNull(now.get(store)).sources();
+        StoreRecord next = Objects.requireNonNull(now.get(store));
         return removed().values().stream()
-                .filter(old -> !Collections.disjoint(old.sources(), sources))
+                .filter(old -> !Collections.disjoint(old.sources(), next.sources()))
                 .anyMatch(old -> Ancestry.in(old)
-                        .map(its -> its.operators().equals(ancestry.operators()))
+                        .map(its -> its.operators().equals(ancestry.operators())
+                                && !(haveOtherTables(its, ancestry)
+                                        && Collections.disjoint(old.outputs(), next.outputs())))
                         .orElseGet(() -> InputReaders.areOfEarlierRelease(before))); // otherwise no table has fed it
+    }
+
+    /** Returns whether only one of two tables derives from a store that this deployment keeps. */
+    boolean haveOtherTables(Ancestry one, Ancestry other) {
+        return Sets.symmetricDifference(one.stores(), other.stores()).stream().anyMatch(this::isKept);
     }
 
     /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
