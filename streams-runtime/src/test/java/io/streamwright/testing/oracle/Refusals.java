@@ -28,6 +28,8 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
         Version running = Iterables.getLast(deployed);
         if (finding.startsWith("  topic ")) { // its unread records may be needed by a table that is not rebuilt
             return all.stream().anyMatch(this::followsRenumberedStore)
+                    || next.views().stream()
+                            .anyMatch(view -> running.find(view.name()).isEmpty() && mayInheritName(view))
                     || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
@@ -39,7 +41,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 || next.views().stream()
                         .anyMatch(view -> names(finding, view)
                                 && (wouldLackRows(view, running)
-                                        || mayInheritWindows(view)
+                                        || (mayInheritName(view) && next.dependsOn(view, Operator.WINDOWED_SUM))
                                         || (finding.contains("[outdated:") && mayInheritOrphan(view, running))));
     }
 
@@ -95,11 +97,10 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                                 && (input.operator().readsTopic() || followsSourceWithoutStore(input)));
     }
 
-    /** An unnamed aggregation of windows can get the generated name of any earlier one, and cannot be rebuilt. */
-    private boolean mayInheritWindows(View view) {
-        return !view.inputs().isEmpty()
+    /** An unnamed aggregation of a table can get the generated name of any earlier one. Behind windows, it cannot be rebuilt. */
+    private boolean mayInheritName(View view) {
+        return (view.operator() == Operator.SUM || view.operator() == Operator.COUNT)
                 && view.hasGeneratedStore()
-                && next.dependsOn(view, Operator.WINDOWED_SUM)
                 && deployed.stream()
                         .anyMatch(former -> hasUnnamed(former, Operator.SUM) || hasUnnamed(former, Operator.COUNT));
     }

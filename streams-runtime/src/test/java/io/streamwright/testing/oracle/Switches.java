@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -142,6 +143,7 @@ final class Switches implements AutoCloseable {
         shadow = application.addShadow(++shadows == 1 ? "shadow" : "shadow-v" + shadows, fromSavepoint);
         if (fromSavepoint) {
             application.bystanders().awaitResult();
+            app.runUntil("the original has committed offsets that its inputs still have", this::hasRetainedOffsets);
             Savepoint savepoint = commands.save(step.dice(), () -> () -> {}).savepoint();
             shadow.saved();
             duringNoOutage(
@@ -150,6 +152,17 @@ final class Switches implements AutoCloseable {
                             .savepoints()
                             .restore(savepoint, RestoreOptions.defaults().overwriting()));
         }
+    }
+
+    /** Otherwise the restore asks where to start. */
+    private boolean hasRetainedOffsets() {
+        Map<TopicPartition, OffsetAndMetadata> committed = app.committedOffsets();
+        return !application.hasLostUnreadInput()
+                || app.tasks().stream()
+                        .flatMap(task -> task.inputs().keySet().stream())
+                        .filter(committed::containsKey)
+                        .allMatch(input -> committed.get(input).offset()
+                                >= app.cluster().partition(input).startOffset());
     }
 
     private void start(Step step, boolean changesCode) {

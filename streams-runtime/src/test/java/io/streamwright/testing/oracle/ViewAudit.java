@@ -97,7 +97,8 @@ final class ViewAudit {
                                 && !subscribesAgain(view));
                 boolean isMended = isKnownToDiffer.test(topic)
                         && version.dependsOn(view, table -> materialized.contains(table.name()));
-                if (isOwn && !isMended && !concerned.contains(view.name())) {
+                boolean isDeletedOrphan = counts.rightValue() < counts.leftValue();
+                if (isOwn && !isDeletedOrphan && !isMended && !concerned.contains(view.name())) {
                     throw new Violation(
                             NO_EXTRA,
                             topic + " went from " + counts.leftValue() + " to " + counts.rightValue() + " records");
