@@ -505,11 +505,11 @@ final class TableApplication implements Application {
             settle();
             changeInput("last"); // reveals wrong state that no output shows yet
         }
+        settle(); // the last dead letters may commit only now
         if (bugs.needReplay()) {
-            settle();
             replay(replay);
+            settle();
         }
-        settle();
         for (View view : code.views()) {
             if (view.operator() == Operator.SUPPRESS) {
                 bases.tick();
