@@ -3,6 +3,7 @@ package io.streamwright.task.time;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.hash.Hashing;
+import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
@@ -203,7 +204,7 @@ final class SharedClock implements OperatorClock {
                 NONE,
                 Math.max(input.leadMs(), newestMs - earliestMs),
                 Math.max(input.sharedLeadMs(), Longs.max(ownMs, newestMs, sharedNewestMs()) - earliestMs),
-                Math.max(input.delayMs(), ownMs - earliestMs),
+                LongMath.saturatedAdd(input.delayMs(), Math.max(0, ownMs - earliestMs)),
                 input.idle());
     }
 

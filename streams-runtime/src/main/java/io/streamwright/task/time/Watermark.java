@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param parentFloorMs the same for the next node only: the time of a source or window, all of whose records it receives
  * @param leadMs how far the task's records may be ahead of those still to come
  * @param sharedLeadMs the same for the records of all tasks; negative if the inputs' time has passed their records
- * @param delayMs how far operators upstream emit their held results behind their own time
+ * @param delayMs how far operators upstream emit their held results behind their own time. The delays of successive ones add up
  * @param idle whether all inputs are idle
  */
 record Watermark(

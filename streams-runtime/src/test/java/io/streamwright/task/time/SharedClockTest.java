@@ -92,6 +92,15 @@ class SharedClockTest {
         assertThat(behind.limitMs()).isLessThanOrEqualTo(1_000);
     }
 
+    @Test
+    void operatorHoldsTheHeldResultsOfAnother_theirDelaysAddUp() {
+        var second = new SharedClock(clocks, "second", 90, 90, timeMs -> timeMs - 7, new SavedTimes());
+        second.usedBy(Iterables.getLast(clocks.nodes()), () -> {}).holdsResultsUntil(newestMs -> newestMs + 1);
+
+        assertThat(second.behind(Iterables.getLast(clocks.nodes()).input()).delayMs())
+                .isEqualTo(17);
+    }
+
     private void followInput() {
         clocks.follow(Map.of(new InputTime(queue, false, -1, new SavedTimes()), "source"), TimeSettings.of(CONFIG));
     }
