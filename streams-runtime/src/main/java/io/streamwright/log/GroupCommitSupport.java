@@ -67,6 +67,12 @@ public interface GroupCommitSupport {
     }
 
     /**
+     * Notes that another client may have used some ids since this one did. The next {@link #settle} then does not take this client's last
+     * transaction for theirs. Does not block.
+     */
+    default void forgetTransactions(Set<String> transactionalIds) {}
+
+    /**
      * Returns those partitions from the last {@link #settle} of an id that are available. The id cannot be shown to be closed
      * there, perhaps for long, but other ids can commit there meanwhile. Does not block.
      */

@@ -173,6 +173,11 @@ final class FaultyLogClient implements LogClient {
         }
 
         @Override
+        public void forgetTransactions(Set<String> transactionalIds) {
+            support.forgetTransactions(transactionalIds);
+        }
+
+        @Override
         public Map<String, Set<TopicPartition>> settle(
                 Set<String> transactionalIds, WriterOptions like, String groupId) {
             return support.settle(transactionalIds, like, groupId);

@@ -72,6 +72,11 @@ record KafkaGroupCommit(
     }
 
     @Override
+    public void forgetTransactions(Set<String> transactionalIds) {
+        ends.missingMarkers().forget(transactionalIds);
+    }
+
+    @Override
     public Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
         transactionalIds.stream().findAny().ifPresent(transactionLog::ensure);
         return ends.settle(transactionalIds, like, groupId);

@@ -248,6 +248,11 @@ final class MissingMarkers {
                         .get(id);
     }
 
+    /** See {@link GroupCommitSupport#forgetTransactions}. */
+    void forget(Set<String> ids) {
+        written.keySet().removeAll(ids);
+    }
+
     /** See {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
         Set<String> unproven = new HashSet<>(ids);

@@ -145,6 +145,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         OwnId(WriterLoad load) {
             this.load = load;
             addSpareIds();
+            shared.support().forgetTransactions(Set.copyOf(ids)); // the task may be back from another instance
         }
 
         private void addSpareIds() {

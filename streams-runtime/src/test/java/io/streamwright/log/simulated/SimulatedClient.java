@@ -246,6 +246,11 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
     }
 
     @Override
+    public void forgetTransactions(Set<String> transactionalIds) {
+        lastWriters.keySet().removeAll(transactionalIds);
+    }
+
+    @Override
     public Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
         return proofs.send(
                 0,

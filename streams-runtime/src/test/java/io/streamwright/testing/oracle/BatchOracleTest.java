@@ -214,6 +214,15 @@ final class BatchOracleTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @ValueSource(longs = 14_300_491)
+    @KafkaNames.OddSeeds
+    void taskReturnsAfterItsOtherOwnerHasLostAMarker_markerIsWritten(
+            long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        check(seed, ",LIFETIME,SWITCHES", directory);
+    }
+
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
