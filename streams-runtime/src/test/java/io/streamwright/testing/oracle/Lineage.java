@@ -14,6 +14,8 @@ record Lineage(Set<String> topics, Set<Trait> traits) {
         JOINED,
         PROCESSED,
         SHIFTED,
+        /** A processor has lowered the timestamps. The results of calls count as shifted too, but keep theirs. */
+        BACKDATED,
         /** The service was called, so that a join waits for the slower of its sides. */
         CALLED,
         /** Timers have raised the timestamps, by an amount that differs from node to node. */

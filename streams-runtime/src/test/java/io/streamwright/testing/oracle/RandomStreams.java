@@ -245,7 +245,7 @@ final class RandomStreams {
                 from.stream.process(earlier),
                 from.expected.stream()
                         .map(event -> new Event(event.key(), event.value(), event.timestamp() - SHIFT_MS)),
-                from.lineage.rekeyed().with(Trait.SHIFTED, Trait.PROCESSED),
+                from.lineage.rekeyed().with(Trait.SHIFTED, Trait.BACKDATED, Trait.PROCESSED),
                 from.shiftMs + SHIFT_MS);
     }
 

@@ -465,6 +465,7 @@ final class RandomTables {
         // A tick is in different windows on a shifted and an unshifted side, so it would not pass an inner join.
         boolean matchesTicks = left.kind == Kind.UNWINDOWED
                 || (left.lineage.is(Trait.SHIFTED) == right.lineage.is(Trait.SHIFTED)
+                        && left.lineage.is(Trait.BACKDATED) == right.lineage.is(Trait.BACKDATED)
                         && !left.lineage.and(right.lineage).is(Trait.DELAYED));
         Join type = dice().pick(matchesTicks ? List.of(Join.values()) : List.of(Join.LEFT, Join.OUTER));
         boolean stored = dice().oneIn(3);
