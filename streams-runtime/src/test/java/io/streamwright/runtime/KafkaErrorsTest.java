@@ -104,7 +104,12 @@ final class KafkaErrorsTest {
             });
 
             fence(fenced);
-            for (int record = 0; record < SharedCommitters.COUNT; record++) { // the committers take turns
+            // Another committer takes the records for as long as this one waits for its markers.
+            await().atMost(AppHarness.LONG).until(() -> {
+                processOne(app, input);
+                return !handler.told().isEmpty();
+            });
+            for (int record = 0; record < SharedCommitters.COUNT; record++) {
                 processOne(app, input);
             }
         }
