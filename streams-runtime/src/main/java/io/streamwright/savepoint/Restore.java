@@ -17,6 +17,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.PendingGaps;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.sink.FormerTopic;
 import io.streamwright.task.sink.Mirrors;
@@ -161,7 +162,7 @@ record Restore(
                 String metadata = isOfSink
                         ? metadataOfSink(
                                 FormerTopic.afterRestore(topic.id(), saved.committed(), saved.endOffset(), copiedBelow))
-                        : adapted(saved.committed().metadata(), topic.name());
+                        : adapted(saved.committed().metadata(), new TopicPartition(topic.name(), number));
                 offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
             }
         }
@@ -216,12 +217,15 @@ record Restore(
         return new CommittedTime(CommittedTime.UNKNOWN, Map.of(), saved).encode();
     }
 
-    private String adapted(String metadata, String input) {
+    private String adapted(String metadata, TopicPartition input) {
         CommittedTime time = CommittedTime.decode(metadata);
         if (time.saved().equals(CommittedTime.NONE.saved())) {
             return metadata;
         }
-        MovedTimes.adapt(time.saved(), input, plan.newNames);
+        MovedTimes.adapt(time.saved(), input.topic(), plan.newNames);
+        if (plan.shadow.startsOver()) { // the original checks its own gaps, and they make no difference between the two
+            PendingGaps.removeFrom(time.saved(), input);
+        }
         // A mirror may be ahead of the savepoint, and rows may have been edited.
         plan.newNames
                 .keySet()

@@ -477,10 +477,10 @@ final class CompactedInputTest {
         failsChecks = true;
         run();
         failsChecks = false;
-        assertThat(hasCommittedGap()).isTrue();
+        assertThat(hasCommittedGap("app")).isTrue();
         try (StreamsApp app = harness.app(topology, harness.settings())) {
             app.start();
-            await().until(() -> !hasCommittedGap());
+            await().until(() -> !hasCommittedGap("app"));
         }
 
         removed.addAll(Set.of(2L, 4L));
@@ -489,8 +489,25 @@ final class CompactedInputTest {
                 .isEmpty();
     }
 
-    private boolean hasCommittedGap() {
-        return harness.log().topics().lastCommittedOffsets("app").values().stream()
+    @Test
+    void savepointHasAnUncheckedGap_onlyTheOriginalInheritsIt() throws InterruptedException {
+        topology = sumOfStream();
+        run();
+        harness.write("in", "bob", "3");
+        failsChecks = true;
+        run();
+        failsChecks = false;
+        Savepoint backup = save();
+
+        tool().restore(backup, OVERWRITING);
+        Savepoints.of(harness.settings(SHADOW), likeKafka).restore(backup, OVERWRITING);
+
+        assertThat(hasCommittedGap("app")).isTrue();
+        assertThat(hasCommittedGap("next")).isFalse();
+    }
+
+    private boolean hasCommittedGap(String id) {
+        return harness.log().topics().lastCommittedOffsets(id).values().stream()
                 .anyMatch(offset ->
                         CommittedTime.decode(offset.metadata()).saved().get("gap/in-0//offset") != SavedTimes.NONE);
     }

@@ -3,6 +3,7 @@ package io.streamwright.task.input;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -80,6 +81,11 @@ public final class PendingGaps implements OffsetKeeper {
         return !inOffsets.isEmpty()
                 && inOffsets.stream()
                         .anyMatch(gap -> !checks.pendingIn(gap.partition()).contains(gap));
+    }
+
+    /** Removes the gap that a task has met while it processed an input. */
+    public static void removeFrom(SavedTimes saved, TopicPartition input) {
+        Stream.of(OFFSET, AGE, MARKERS).forEach(field -> saved.remove(nameOf(input, Optional.empty()) + field));
     }
 
     private static String nameOf(TopicPartition input, Optional<String> loadedStore) {
