@@ -665,6 +665,27 @@ final class FillTest {
     }
 
     @Test
+    void unnamedCountPassesToAnotherTableDuringAFill_isRebuilt() throws InterruptedException {
+        harness.write("others", "x1", "rum");
+        Function<Function<App, KTable<String, String>>, Views> countOf = table -> app -> {
+            app.orders.join(app.others, String::concat);
+            to(
+                    "old",
+                    table.apply(app)
+                            .groupBy((key, product) -> KeyValue.pair(product, key))
+                            .count());
+        };
+        run(countOf.apply(App::orders));
+        try (StreamsApp app = start(countOf.apply(App::orders).and(counting(() -> checkState(false, "interrupted"))))) {
+            assertThat(AppHarness.awaitFailure(app)).hasRootCauseMessage("interrupted");
+        }
+
+        run(countOf.apply(App::others).and(counting(() -> {})));
+
+        assertThat(List.of(table("old"), table("new"))).containsExactly("{rum=1}", "{jam=1, tea=2}");
+    }
+
+    @Test
     void savepointFromTheMiddleOfAFill_endsExactUnderAnotherId() throws InterruptedException {
         failHalfway("");
         Savepoint saved = Savepoints.of(harness.settings()).create(directory.resolve("saved"));

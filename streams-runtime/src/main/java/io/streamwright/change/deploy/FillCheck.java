@@ -87,6 +87,7 @@ record FillCheck(
         var owners = new NameOwners(topology, before, now);
         if (unfinished.isPresent()
                 && offsets().canContinue(unfinished.get(), topology)
+                && now.keySet().stream().noneMatch(changes::hasOtherOperators)
                 && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)) {
             // Its targets were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
@@ -148,16 +149,10 @@ record FillCheck(
     private StoreChanges changes(Map<String, StoreRecord> now, Set<String> missingChangelogs) {
         Multimap<String, String> consumed = consumed();
         Map<String, StoreRecord> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
-        Set<String> written = Maps.filterValues(
-                        endsOf(unrecorded.values().stream()
-                                .filter(StoreRecord::hasOwnChangelog)
-                                .map(StoreRecord::topic)
-                                .toList()),
-                        end -> end > 0)
-                .keySet()
-                .stream()
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
+        Set<String> written = written(unrecorded.values().stream()
+                .filter(StoreRecord::hasOwnChangelog)
+                .map(StoreRecord::topic)
+                .toList());
         Set<String> withRows = Maps.filterValues(unrecorded, store -> written.contains(store.topic()))
                 .keySet();
         Set<String> added = new HashSet<>();
@@ -173,6 +168,13 @@ record FillCheck(
             (isNew ? added : doubtful).add(name);
         });
         return new StoreChanges(before, now, added, doubtful, consumed, existing, missingChangelogs);
+    }
+
+    /** Returns those of some internal topics that have had a record. */
+    Set<String> written(List<String> names) {
+        return Maps.filterValues(endsOf(names), end -> end > 0).keySet().stream()
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
     }
 
     /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */

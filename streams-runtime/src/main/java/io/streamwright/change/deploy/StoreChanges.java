@@ -73,6 +73,15 @@ record StoreChanges(
         return recorded(store).flatMap(Ancestry::in);
     }
 
+    /** Returns whether a store of a derived table is known to have got another operator, or other ones before it. */
+    boolean hasOtherOperators(String store) {
+        StoreRecord next = Objects.requireNonNull(now.get(store));
+        return ancestryOf(store)
+                .filter(old ->
+                        !Ancestry.in(next).equals(Optional.of(old)) || DslMethods.differ(before.get(store), next))
+                .isPresent();
+    }
+
     /** Returns whether the results of a store are known to have reached a topic. */
     boolean reached(String store, String output) {
         return isKept(store)
