@@ -16,8 +16,10 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateGaps;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.LossMark;
 import io.streamwright.topology.ShadowTopics;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -83,9 +85,18 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         }
     }
 
+    private InputReaders readers() {
+        List<String> changelogs = own.stores().values().stream()
+                .map(StoreRecord::topic)
+                .filter(topic -> topic.endsWith("-changelog"))
+                .toList();
+        return InputReaders.in(own.stores(), Map.of())
+                .withUndescribed(changelogs, own.stores(), record.inputs(), shadow.id());
+    }
+
     private Set<String> partialInputs() {
         ShadowRecord.Beginning beginning = record.beginning();
-        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        InputReaders readers = readers();
         if (beginning.skipsInput()) {
             return beginning.hasState()
                     ? beginning.partialInputs().orElse(Set.of())
@@ -106,7 +117,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     /** Returns the inputs of the tasks that retention has overtaken. The original has written the results of those without state or table. */
     private Set<String> expiredInputs() {
-        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        InputReaders readers = readers();
         // The record does not tell which inputs such a table has.
         boolean hasTableWithoutStore = own.outputs().orElse(Map.of()).values().stream()
                 .anyMatch(table -> table.isWritten() && table.stores().isEmpty());
@@ -120,7 +131,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     /** Live tasks take their gaps for markers, and the checks of other gaps may not have finished. */
     private Set<String> compactedStreams() {
-        InputReaders readers = InputReaders.in(own.stores(), Map.of());
+        InputReaders readers = readers();
         Set<TopicPartition> ofStreams = shadow.application.partitionsOf(Sets.filter(
                 record.inputs(),
                 topic -> !readers.storesOn(topic, InputUse.RECORDS).isEmpty()));
@@ -149,7 +160,7 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
         }
         // Any join, processor or transformer can read a global table.
         Set<String> globals = own.topics()
-                .filter(any -> !InputReaders.in(own.stores(), Map.of()).uses().isEmpty())
+                .filter(any -> !readers().uses().isEmpty())
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
         ask(

@@ -7,6 +7,8 @@ import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.state.StoreBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks switches of topologies with source patterns, load-first tables and calls. */
+/** Checks switches of topologies with source patterns, load-first tables, global tables and calls. */
 @Tag("slow")
 final class PresentValuesTest extends SwitchFixture {
     private long rate = 1;
@@ -66,6 +68,18 @@ final class PresentValuesTest extends SwitchFixture {
         startShadow(builder -> sum(builder.stream("in")));
 
         assertAsks("present-values", "stores [sums] depend on the answers to calls");
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // a proxy has no type arguments
+    void customStoreIsBesideAGlobalTable_asks() {
+        startBoth(builder -> {
+            builder.globalTable("other");
+            builder.addStateStore(Proxies.around(StoreBuilder.class, heldStore(), (method, any, call) -> call.get()));
+            builder.<String, Long>stream("in").process(Pairs::new, "held").to("out");
+        });
+
+        assertAsks("partial-state", "global tables on [other]");
     }
 
     @Test
