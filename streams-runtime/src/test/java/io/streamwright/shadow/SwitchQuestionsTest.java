@@ -9,6 +9,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.CorrectionFeed;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.Grouped;
@@ -36,13 +37,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -350,6 +354,42 @@ final class SwitchQuestionsTest extends SwitchFixture {
         compactReadRecords();
 
         assertAsks("partial-state", "compaction may have removed records of [in]");
+    }
+
+    @Test
+    void retentionPassesTheSearchForRemovedRecords_switches() {
+        startOriginal(sums(in -> in), 1, 10);
+        startShadow(sums(in -> in));
+        var hasPassed = new AtomicBoolean();
+        topicsOfTool = topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+            if (method.equals("intactEndOffset") && !hasPassed.getAndSet(true)) {
+                var searched = (TopicPartition) arguments[0];
+                topics.deleteRecordsBefore(Map.of(searched, 1L));
+                throw new OffsetOutOfRangeException(Map.of(searched, 0L));
+            }
+            return call.get();
+        });
+
+        run(tool());
+        write(1000);
+
+        assertThat(hasPassed).isTrue();
+        assertThat(values("out")).endsWith(11L, 1011L);
+    }
+
+    @Test
+    void savepointHasNoDescriptionsAsOfKafkaStreams_needsNoQuestion() {
+        startOriginal(sums(in -> in), 1);
+        original.stop(false);
+        original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        restore(original.savepoints().create(directory.resolve("saved")));
+        original.deploy(original.blueprint());
+        startShadow(sums(in -> in));
+
+        run(tool());
+        write(10);
+
+        assertThat(values("out")).containsExactly(1L, 11L);
     }
 
     private void compactReadRecords() {

@@ -10,6 +10,7 @@ import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -66,15 +67,21 @@ record GapCheck(
                 .map(topic -> topic.resolve(facts.applicationId()))
                 .filter(topic -> facts.existing().contains(topic) && !missingChangelogs.contains(topic))
                 .isPresent();
-        if (old == null || next == null) { // of a custom store, only the changelog is recorded
-            return hadChangelog
-                    && facts.before()
-                            .containsKey(StoreRecord.nameOfTopic(
-                                    facts.applicationId(),
-                                    store.changelog().orElseThrow().resolve(facts.applicationId())));
+        if (old == null || next == null) {
+            return hadChangelog && isOlder(store.changelog().orElseThrow().resolve(facts.applicationId()));
         }
         // Another instance may have created and recorded it since this one began.
         return !old.isOrphaned()
                 && (hadChangelog || (!old.topicId().isEmpty() && old.topicId().equals(next.topicId())));
+    }
+
+    /**
+     * Returns whether a changelog that no store describes is older than this deployment. That of a custom store has a record of its own. An
+     * instance writes no row before it has recorded its stores, so other rows are from a savepoint without descriptions.
+     */
+    private boolean isOlder(String changelog) {
+        return facts.before().containsKey(StoreRecord.nameOfTopic(facts.applicationId(), changelog))
+                || (facts.before().isEmpty()
+                        && !facts.written(List.of(changelog)).isEmpty());
     }
 }

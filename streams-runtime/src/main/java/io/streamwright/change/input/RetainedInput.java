@@ -210,9 +210,17 @@ public final class RetainedInput {
                 : Optional.empty();
     }
 
-    /** Returns whether compaction may have removed a record from the offset on, whether or not a task had read it. */
+    /** Returns whether compaction may have removed a record from the offset on, whether or not a task had read it. Ignores retention. */
     public boolean mayLackRecords() {
-        return removedRecord(endOffset, State.EMPTY).isPresent();
+        try {
+            return removedRecord(endOffset, State.EMPTY).isPresent();
+        } catch (OffsetOutOfRangeException overtaken) { // retention runs on during a long search
+            RetainedInput rest = at(lookups.log(), partition, offset);
+            if (rest.startOffset == startOffset) {
+                throw overtaken;
+            }
+            return rest.mayLackRecords();
+        }
     }
 
     /** Returns what a task has probably missed that found no record at the offset. */
