@@ -58,6 +58,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -343,8 +344,10 @@ final class SavepointTest {
     }
 
     /** The sink commits the second batch, but its task never learns that, and the third stays unwritten. */
-    @Test
-    void sinkIsAheadOfItsCommittedOffset_eachRecordIsWrittenOnce() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sinkIsAheadOfItsCommittedOffset_eachRecordIsWrittenOnce(boolean isSavedAgainDuringItsFirstWrite)
+            throws InterruptedException {
         var database = new InMemorySink<String, String>();
         harness.runToEnd(writingTo(database));
         var hasWritten = new AtomicBoolean();
@@ -353,21 +356,13 @@ final class SavepointTest {
                 throw new ProducerRetriableTransactionException("the database is down");
             }
             SinkWriter<String, String> writer = database.open(partition);
-            return new SinkWriter<>() {
-                @Override
-                public Optional<SinkPosition> position() {
-                    return writer.position();
+            return writing(writer, (records, next) -> {
+                writer.write(records, next);
+                if (!records.isEmpty()) {
+                    hasWritten.set(true);
+                    throw new ProducerRetriableTransactionException("no response");
                 }
-
-                @Override
-                public void write(List<Record<String, String>> records, SinkPosition next) {
-                    writer.write(records, next);
-                    if (!records.isEmpty()) {
-                        hasWritten.set(true);
-                        throw new ProducerRetriableTransactionException("no response");
-                    }
-                }
-            };
+            });
         });
         write(harness, 2_000, "ann=d", "ann=e");
         runUntil(harness, failing, "app", hasWritten::get);
@@ -377,7 +372,11 @@ final class SavepointTest {
         assertThat(savepoint.describe()).anyMatch(line -> line.contains("to-sink") && line.contains("records=4"));
 
         tool().restore(savepoint, OVERWRITING);
-        write(harness, 4_000, "ann=h");
+        if (isSavedAgainDuringItsFirstWrite) {
+            tool().restore(saveDuringAWriteThatFails(database, "ann=h"), OVERWRITING);
+        } else {
+            write(harness, 4_000, "ann=h");
+        }
         harness.runToEnd(writingTo(database));
         harness.runToEnd(writingTo(database));
 
@@ -385,6 +384,41 @@ final class SavepointTest {
                 .extracting(Record::value)
                 .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f", "g", "h");
         assertThat(database.records()).allMatch(record -> record.headers().toArray().length == 0);
+    }
+
+    private Savepoint saveDuringAWriteThatFails(InMemorySink<String, String> database, String input) {
+        var isWriting = new AtomicBoolean();
+        var outage = new CompletableFuture<Void>();
+        Topology stuck = writingTo(partition -> writing(database.open(partition), (records, next) -> {
+            isWriting.compareAndSet(false, !records.isEmpty());
+            outage.join();
+        }));
+        try (StreamsApp app = harness.app(stuck, harness.settings())) {
+            app.start();
+            await().atMost(AppHarness.LONG).untilTrue(isWriting);
+            int results = harness.read("out").size();
+            write(harness, 4_000, input);
+            await().atMost(AppHarness.LONG).until(() -> harness.read("out").size() > results);
+            Savepoint saved = save("again");
+            outage.completeExceptionally(new IllegalStateException("the database is gone"));
+            AppHarness.awaitFailure(app);
+            return saved;
+        }
+    }
+
+    private static SinkWriter<String, String> writing(
+            SinkWriter<String, String> opened, BiConsumer<List<Record<String, String>>, SinkPosition> write) {
+        return new SinkWriter<>() {
+            @Override
+            public Optional<SinkPosition> position() {
+                return opened.position();
+            }
+
+            @Override
+            public void write(List<Record<String, String>> records, SinkPosition next) {
+                write.accept(records, next);
+            }
+        };
     }
 
     @ParameterizedTest

@@ -292,9 +292,10 @@ public final class SinkDelivery implements OperatorWork {
         return (state == State.REREADING || state == State.WRITING) && unwritten.hasRoom(session.bufferBytes());
     }
 
-    /** Returns the offset up to which the task may commit. */
+    /** Returns the offset up to which the task may commit. A position in a {@link FormerTopic} needs all copied records in a savepoint. */
     long writtenBelow() {
-        return state == State.WRITING ? position.offset() : startOffset;
+        boolean isInFormerTopic = replacesPosition && !formerStarts.isEmpty();
+        return state == State.WRITING && !isInFormerTopic ? position.offset() : startOffset;
     }
 
     /** Returns the offset of the sink's position; empty until it is known and accepted. */
