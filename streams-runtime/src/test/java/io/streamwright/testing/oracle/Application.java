@@ -108,11 +108,12 @@ interface Application extends AutoCloseable {
         });
     }
 
-    /** A rescale leaves orphaned topics as they are, so a version that returns to one is told to delete it. */
-    default void deleteOrphan(MisconfiguredInternalTopicException refusal) {
+    /** A rescale leaves orphaned topics as they are, so a version that returns to one is told to delete it. Returns its name. */
+    default String deleteOrphan(MisconfiguredInternalTopicException refusal) {
         String topic = requireOrphan(refusal, app());
         note(topic + " is deleted");
         app().cluster().topics().delete(topic);
+        return topic;
     }
 
     /** Returns the orphaned topic that a refusal names, and throws any other refusal. */

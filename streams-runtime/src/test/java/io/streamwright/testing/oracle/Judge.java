@@ -71,6 +71,7 @@ final class Judge {
             case REPLAY_INTO_SESSIONS -> bases.windows().kind() == WindowShape.Kind.SESSION;
             case STRANDED_DEAD_LETTERS -> bugs.waitedAtSavepoint();
             case UNORDERED_ROW -> tally.hasTaken(Action.RESCALE) && tally.hasTaken(Action.CLEAN);
+            case REORDERED_INPUT -> tally.hasTaken(Action.RESCALE);
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;

@@ -219,7 +219,7 @@ final class TableApplication implements Application {
         if (pausesInput) {
             settle();
         }
-        Map<String, Integer> before = views.countRecords();
+        views.noteCounts();
         Version former = code;
         boolean crashes = dice.oneIn(2) && choices.takes(step + "-crash");
         boolean losesLeader = dice.oneIn(2) && choices.takes(step + "-outage");
@@ -246,7 +246,7 @@ final class TableApplication implements Application {
         afterStart.run();
         if (pausesInput) {
             settleWithLookups(former);
-            views.checkNoExtraRecords(before, judge::wasWarnedOf);
+            views.checkNoExtraRecords(judge::wasWarnedOf);
         }
 
         return code.equals(next);
@@ -275,7 +275,7 @@ final class TableApplication implements Application {
             notices.run();
             deploy(Iterables.getLast(lineage));
         } catch (MisconfiguredInternalTopicException refusal) {
-            deleteOrphan(refusal);
+            views.forgetCountOf(deleteOrphan(refusal));
             deployOrGoBack(next);
         }
     }

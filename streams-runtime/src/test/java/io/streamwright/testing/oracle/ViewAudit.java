@@ -31,6 +31,7 @@ final class ViewAudit {
 
     private Version version = Version.EMPTY;
     private Set<String> stores = Set.of();
+    private Map<String, Integer> notedCounts = new HashMap<>();
 
     ViewAudit(SimulatedApp app) {
         this.app = app;
@@ -79,16 +80,24 @@ final class ViewAudit {
         return view.isStored() && !old.isStored() && usedStores.contains(view.store());
     }
 
+    void noteCounts() {
+        notedCounts = new HashMap<>(countRecords());
+    }
+
+    void forgetCountOf(String deletedTopic) {
+        notedCounts.remove(deletedTopic);
+    }
+
     /** Returns the number of committed records in each topic. */
-    Map<String, Integer> countRecords() {
+    private Map<String, Integer> countRecords() {
         return app.cluster().topics().names().stream()
                 .collect(Collectors.toMap(
                         topic -> topic, topic -> app.committedRecords(topic).size()));
     }
 
     /** Compares with the counts from before a deployment that no input has followed. A new store may mend an output that lacks rows. */
-    void checkNoExtraRecords(Map<String, Integer> before, Predicate<String> isKnownToDiffer) {
-        Maps.difference(before, countRecords()).entriesDiffering().forEach((topic, counts) -> {
+    void checkNoExtraRecords(Predicate<String> isKnownToDiffer) {
+        Maps.difference(notedCounts, countRecords()).entriesDiffering().forEach((topic, counts) -> {
             for (View view : version.views()) {
                 boolean isOwn = topic.equals(view.output())
                         || (topic.startsWith(app.id() + "-" + view.name() + "-")
@@ -97,8 +106,7 @@ final class ViewAudit {
                                 && !subscribesAgain(view));
                 boolean isMended = isKnownToDiffer.test(topic)
                         && version.dependsOn(view, table -> materialized.contains(table.name()));
-                boolean isDeletedOrphan = counts.rightValue() < counts.leftValue();
-                if (isOwn && !isDeletedOrphan && !isMended && !concerned.contains(view.name())) {
+                if (isOwn && !isMended && !concerned.contains(view.name())) {
                     throw new Violation(
                             NO_EXTRA,
                             topic + " went from " + counts.leftValue() + " to " + counts.rightValue() + " records");
