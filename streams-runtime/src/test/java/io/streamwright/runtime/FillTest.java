@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static com.google.common.base.Preconditions.checkState;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
@@ -39,6 +41,7 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import io.streamwright.testing.Warnings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -686,6 +689,21 @@ final class FillTest {
     }
 
     @Test
+    void namedStoreGetsOtherTablesDuringAFill_warnsAndContinuesTheFill() throws InterruptedException {
+        Views joined = app -> app.orders.join(app.others, String::concat);
+        Views before = joined.and(app -> count(app.orders, "another"));
+        int committed = failHalfway("", before);
+        var calls = new AtomicInteger();
+        Views after = joined.and(app -> count(app.others, "another")).and(counting(calls::incrementAndGet));
+
+        List<String> warnings = Warnings.of(
+                DeploymentReport.class, () -> assertThatCode(() -> run(after)).doesNotThrowAnyException());
+
+        assertThat(warnings).anyMatch(line -> line.contains("store another keeps its rows"));
+        assertThat(calls.get()).isLessThan(43).isGreaterThanOrEqualTo(43 - committed);
+    }
+
+    @Test
     void savepointFromTheMiddleOfAFill_endsExactUnderAnotherId() throws InterruptedException {
         failHalfway("");
         Savepoint saved = Savepoints.of(harness.settings()).create(directory.resolve("saved"));
@@ -758,16 +776,22 @@ final class FillTest {
 
     /** Returns how many rows were sent at most. */
     private int failHalfway(String keyPrefix) throws InterruptedException {
+        return failHalfway(keyPrefix, app -> {});
+    }
+
+    private int failHalfway(String keyPrefix, Views existing) throws InterruptedException {
         harness.write(
                 "orders",
                 IntStream.range(0, 40)
                         .boxed()
                         .flatMap(n -> Stream.of(keyPrefix + n + "-key", "oil"))
                         .toArray(String[]::new));
-        run(app -> {});
+        run(existing);
         var calls = new AtomicInteger();
         try (StreamsApp app = start(
-                counting(() -> checkState(calls.incrementAndGet() <= 20, "halfway")), "commit.interval.ms", "0")) {
+                existing.and(counting(() -> checkState(calls.incrementAndGet() <= 20, "halfway"))),
+                "commit.interval.ms",
+                "0")) {
             assertThat(AppHarness.awaitFailure(app)).hasRootCauseMessage("halfway");
         }
         return 20;

@@ -8,6 +8,7 @@ import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ public final class DeploymentReport {
     /** Whether an incompatible change is refused whatever the strictness: Kafka Streams lacks the feature, or could not run it either. */
     private boolean isNeverTolerated;
 
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     private final List<String> empty = new ArrayList<>();
     private final Set<String> impaired = new HashSet<>();

@@ -87,8 +87,8 @@ record FillCheck(
         var owners = new NameOwners(topology, before, now);
         if (unfinished.isPresent()
                 && offsets().canContinue(unfinished.get(), topology)
-                && now.keySet().stream().noneMatch(changes::hasOtherOperators)
-                && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)) {
+                && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)
+                && !needsRebuild(changes, report)) {
             // Its targets were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
             Set<String> present = topology.tables().all().stream()
@@ -117,6 +117,15 @@ record FillCheck(
                 .reduce(former.id(), Math::max);
         var fill = new Fill(Math.max(nowMs, lastId + 1), choice.targets, choice.cleared, choice.quiet, outdated);
         return Optional.of(offsets().begin(fill, topology, layout));
+    }
+
+    /**
+     * Judges changed operators as if no fill were running. They can arrive by a rolling restart, in which a fill must not start over without
+     * the warning that a rebuild gives.
+     */
+    private boolean needsRebuild(StoreChanges changes, DeploymentReport report) {
+        return changes.now().keySet().stream().anyMatch(changes::hasOtherOperators)
+                && !new FillChoice(topology, changes, Fill.NONE, report).cleared.isEmpty();
     }
 
     private FillOffsets offsets() {
