@@ -55,6 +55,11 @@ final class FormerInputsTest extends SwitchFixture {
     }
 
     @Test
+    void inputOfACustomStoreIsCreatedAgain_asks() {
+        assertAsksAfterReplacing(pairsInACustomStore());
+    }
+
+    @Test
     void storeNoLongerReadsATopic_asksAlsoIfTheShadowsSavepointIsOlder() {
         startOriginal(namedSums("in"));
         original.createTopic("second", 2);

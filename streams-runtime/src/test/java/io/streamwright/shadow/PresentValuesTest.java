@@ -7,8 +7,6 @@ import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.simulated.Proxies;
-import io.streamwright.state.StoreBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -71,13 +69,8 @@ final class PresentValuesTest extends SwitchFixture {
     }
 
     @Test
-    @SuppressWarnings("unchecked") // a proxy has no type arguments
     void customStoreIsBesideAGlobalTable_asks() {
-        startBoth(builder -> {
-            builder.globalTable("other");
-            builder.addStateStore(Proxies.around(StoreBuilder.class, heldStore(), (method, any, call) -> call.get()));
-            builder.<String, Long>stream("in").process(Pairs::new, "held").to("out");
-        });
+        startBoth(pairsInACustomStore().andThen(builder -> builder.globalTable("other")));
 
         assertAsks("partial-state", "global tables on [other]");
     }

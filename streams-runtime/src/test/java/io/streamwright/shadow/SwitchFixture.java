@@ -204,6 +204,16 @@ abstract class SwitchFixture {
         return Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.Long());
     }
 
+    /** Hides from the engine that the store is built in. */
+    @SuppressWarnings("unchecked") // a proxy has no type arguments
+    static Consumer<StreamsBuilder> pairsInACustomStore() {
+        return builder -> builder
+                .addStateStore(Proxies.around(StoreBuilder.class, heldStore(), (method, any, call) -> call.get()))
+                .<String, Long>stream("in")
+                .process(Pairs::new, "held")
+                .to("out");
+    }
+
     static KTable<String, Long> sumsOf(KStream<String, Long> in) {
         return in.groupByKey().reduce(Long::sum);
     }

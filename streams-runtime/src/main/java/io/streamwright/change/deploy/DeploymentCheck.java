@@ -365,7 +365,9 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
         RecordedTopics written = new RoleCheck(config, image, topics).verify(existing, ownTopics);
-        Map<String, StoreRecord> after = describeStores(existing);
+        InputReaders readers = InputReaders.of(topology, layout, applicationId);
+        Map<String, Uuid> ids = topicIds(readers, existing);
+        Map<String, StoreRecord> after = describeStores(readers, ids);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
@@ -433,7 +435,15 @@ public final class DeploymentCheck {
             }
         });
         checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
-        after.putAll(describeOtherTopics(before, existing, report));
+        describeOtherTopics(before, existing, report)
+                .forEach((name, now) -> after.put(
+                        name,
+                        topology.storeRestoredFrom(now.topic(), applicationId)
+                                .map(custom -> withFormerInputs(
+                                        existing.contains(now.topic()) ? before.get(name) : null,
+                                        FormerInputs.withIds(readers.addTo(now, custom.name()), ids),
+                                        compatibility))
+                                .orElse(now)));
         Map<String, StoreRecord> edits =
                 new WaitingEdits(pending, fill).verify(before, stores.keySet(), existing, report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
@@ -517,8 +527,7 @@ public final class DeploymentCheck {
         });
     }
 
-    private Map<String, StoreRecord> describeStores(Set<String> existing) {
-        InputReaders readers = InputReaders.of(topology, layout, applicationId);
+    private Map<String, Uuid> topicIds(InputReaders readers, Set<String> existing) {
         List<String> wanted = Streams.concat(
                         Stream.of(deploymentTopic.name()),
                         stores.values().stream().map(DeclaredStore::topic),
@@ -526,7 +535,10 @@ public final class DeploymentCheck {
                 .filter(existing::contains)
                 .distinct()
                 .toList();
-        Map<String, Uuid> found = wanted.isEmpty() ? Map.of() : topics.topicIds(wanted);
+        return wanted.isEmpty() ? Map.of() : topics.topicIds(wanted);
+    }
+
+    private Map<String, StoreRecord> describeStores(InputReaders readers, Map<String, Uuid> found) {
         Map<String, String> ids = Maps.transformValues(found, Uuid::toString);
         topicId = ids.getOrDefault(deploymentTopic.name(), "");
         Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
@@ -534,8 +546,7 @@ public final class DeploymentCheck {
         Ancestry.addTo(records, topology.tables());
         new DslMethods(topology).addTo(records);
         Surroundings.addTo(records, topology);
-        readers.addTo(records);
-        records.replaceAll((name, store) -> FormerInputs.withIds(store, found));
+        records.replaceAll((name, store) -> FormerInputs.withIds(readers.addTo(store, name), found));
         return records;
     }
 

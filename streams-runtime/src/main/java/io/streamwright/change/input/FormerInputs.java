@@ -62,6 +62,9 @@ public final class FormerInputs {
     }
 
     private static Set<String> neededBy(StoreRecord store, StoreRecord later) {
+        if (!store.isStore()) { // the changelog of a custom store
+            return InputReaders.notedIn(store).keySet();
+        }
         return InputReaders.in(Map.of("store", store), Map.of("store", later))
                 .uses()
                 .rowKeySet();

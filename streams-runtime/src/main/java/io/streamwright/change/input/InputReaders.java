@@ -115,13 +115,14 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         return new InputReaders(ImmutableTable.copyOf(all));
     }
 
-    public void addTo(Map<String, StoreRecord> records) {
-        records.replaceAll((name, store) -> store.noting(
+    /** Notes the inputs of a store in its record, or in that of its changelog. */
+    public StoreRecord addTo(StoreRecord record, String store) {
+        return record.noting(
                 NOTE,
-                uses.column(name).entrySet().stream()
+                uses.column(store).entrySet().stream()
                         .map(use -> use.getKey() + ":" + use.getValue())
                         .sorted()
-                        .toList()));
+                        .toList());
     }
 
     /** Returns the stores that use an input in one of some ways. */
