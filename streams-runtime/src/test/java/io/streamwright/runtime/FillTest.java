@@ -434,6 +434,18 @@ final class FillTest {
     }
 
     @Test
+    void countOfAStreamReturnsWithoutItsChangelog_warnsThatItStartsEmpty() throws InterruptedException {
+        Views counted = app -> app.events().groupByKey().count(Materialized.as("seen"));
+        harness.write("events", "ann", "a");
+        run(counted);
+        run(app -> {});
+        harness.log().topics().delete("app-seen-changelog");
+
+        assertThat(Warnings.of(DeploymentReport.class, () -> start(counted).close()))
+                .anyMatch(line -> line.contains("store seen is used again, but starts empty"));
+    }
+
+    @Test
     void countOfAStreamReturnsWithItsInput_continues() throws InterruptedException {
         Views second = app -> to("new", app.events().groupByKey().count(Materialized.as("seen")));
         harness.write("events", "ann", "a");

@@ -425,8 +425,10 @@ public final class DeploymentCheck {
             }
             report.used("store " + name, now.hasOwnChangelog() ? existing.contains(now.topic()) : old != null);
             if (returnsAsItWas) {
-                report.warning(
-                        "store " + name + " is used again, and lacks any records that were processed without it");
+                report.warning("store " + name + " is used again, "
+                        + (missingChangelogs.contains(now.topic())
+                                ? "but starts empty because its changelog was deleted"
+                                : "and lacks any records that were processed without it"));
             } else if (old == null
                     && !before.isEmpty()
                     && !existing.contains(now.topic())

@@ -18,6 +18,8 @@ enum Excuse {
     /** It has no end, since it is about the later writes too. */
     UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
     STORE_NOT_FILLED("store (\\S+) is not filled"),
+    /** Counts only if the user has deleted that changelog. */
+    DELETED_ORPHAN("store (\\S+) is used again, but starts empty"),
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) and the outputs"),
     /** The table on that input need not have a store. */
     LOST_TOMBSTONES("^input (\\S+) may have lost unread tombstones"),

@@ -12,6 +12,7 @@ import io.streamwright.testing.oracle.View.Operator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,7 @@ final class Judge {
     private final Tally tally;
     private final OutputNotices outputs;
     private final StoreNotices stores;
+    private final Set<String> deletedTopics = new HashSet<>();
 
     private Version version = Version.EMPTY;
 
@@ -60,6 +62,10 @@ final class Judge {
         }
     }
 
+    void userDeletes(String topic) {
+        deletedTopics.add(topic);
+    }
+
     /** Some warnings state a condition, which the user can check. */
     private boolean hasItsCause(Excuse kind, String message) {
         return switch (kind) {
@@ -72,6 +78,9 @@ final class Judge {
             case STRANDED_DEAD_LETTERS -> bugs.waitedAtSavepoint();
             case UNORDERED_ROW -> tally.hasTaken(Action.RESCALE) && tally.hasTaken(Action.CLEAN);
             case REORDERED_INPUT -> tally.hasTaken(Action.RESCALE);
+            case DELETED_ORPHAN ->
+                kind.subjectsOf(message).stream()
+                        .allMatch(store -> deletedTopics.contains(app.id() + "-" + store + "-changelog"));
             case EMPTY_GROUP -> bugs.haveStruck();
             case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
             default -> true;

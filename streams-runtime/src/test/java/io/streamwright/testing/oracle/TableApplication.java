@@ -275,7 +275,9 @@ final class TableApplication implements Application {
             notices.run();
             deploy(Iterables.getLast(lineage));
         } catch (MisconfiguredInternalTopicException refusal) {
-            views.forgetCountOf(deleteOrphan(refusal));
+            String topic = deleteOrphan(refusal);
+            views.forgetCountOf(topic);
+            judge.userDeletes(topic);
             deployOrGoBack(next);
         }
     }
