@@ -15,6 +15,7 @@ import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.SubstituteId;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /** Keeps the restore of a shadow under its prefix. The shadow's copies take the place of the intermediate topics. */
 final class ShadowRestore {
@@ -185,9 +187,19 @@ final class ShadowRestore {
                                 .forEach(number -> ends.put(
                                         new TopicPartition(name, number),
                                         output.offsets().get(number)))));
+        String historyId = manifest.deployment().values().stream()
+                .filter(store -> store.isStore() && !store.isOrphaned())
+                .map(StoreRecord::writtenTo)
+                .filter(id -> !id.isEmpty() && SubstituteId.isLasting(Uuid.fromString(id)))
+                .findFirst()
+                .orElse("");
         ShadowRecord.createTopic(names, creation);
         writer.begin();
-        ShadowRecord.ofRestore(manifest.applicationId(), ends, movedInputs)
+        ShadowRecord.ofRestore(
+                        manifest.applicationId(),
+                        new ShadowRecord.Saved(manifest.createdMs(), historyId),
+                        ends,
+                        movedInputs)
                 .appendTo(writer, names, Clock.system().nowMs());
         StoppedApplication.commit(writer);
     }

@@ -2,6 +2,7 @@ package io.streamwright.shadow;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param theirs the original's deployment record
  * @param own the shadow's
  */
-record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployment own) {
+record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment theirs, Deployment own) {
     static final String PARTIAL_STATE = "partial-state";
 
     void ask(Preflight check) {
@@ -57,7 +58,23 @@ record StateCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 FormerInputs.lackedBy(own.stores(), theirs.stores()),
                 "the shadow may lack rows that the original's stores have from ",
                 ": the present inputs may no longer have those records. Start it from a new savepoint");
+        askIfSavepointIsUndone(check);
         askAboutPresentValues(check);
+    }
+
+    /** The original may since have processed records that it had skipped or passed over. */
+    private void askIfSavepointIsUndone(Preflight check) {
+        ShadowRecord.Saved saved = record.beginning().saved();
+        if (record.beginning().hasState()
+                && History.of(original.application.log(), original.id())
+                        .hasUndoneSavepoint(saved.createdMs(), saved.historyId())) {
+            check.ask(
+                    PARTIAL_STATE,
+                    Set.of(),
+                    original.id()
+                            + " was reset, or restored to before the shadow's savepoint. So the shadow may lack records that it had"
+                            + " skipped or passed over until then. Start it from a new savepoint. If its results do not depend on them");
+        }
     }
 
     /** Asks about the input that the shadow has lost, and the global tables that have changed, while it caught up. */

@@ -118,7 +118,7 @@ final class SwitchCheck {
         checkRunning(original);
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();
-        new StateCheck(shadow, record, image.deployment(), own).ask(check);
+        new StateCheck(original, shadow, record, image.deployment(), own).ask(check);
         new HeldCheck(original, shadow).askAboutJoins(outputs, image.deployment(), own, check);
         tables.forEach(new TableCheck(shadow, record, image.deployment(), own, check)::beforeCorrecting);
         if (!readCopies().isEmpty()) {
@@ -263,7 +263,7 @@ final class SwitchCheck {
         Deployment theirs = original.readImage().deployment();
         Deployment own = shadow.readImage().deployment();
         new HeldCheck(original, shadow).askAtCut(check);
-        new StateCheck(shadow, record, theirs, own).askAtCut(check);
+        new StateCheck(original, shadow, record, theirs, own).askAtCut(check);
         var rows = new TableCheck(shadow, record, theirs, own, check);
         tables.forEach(rows::beforeCorrecting); // the shadow may since have failed to correct its copy
         List<String> lines = rows.compare(uncorrected, postponed::add);

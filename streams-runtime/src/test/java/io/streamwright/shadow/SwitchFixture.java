@@ -106,8 +106,12 @@ abstract class SwitchFixture {
     }
 
     Savepoint save() {
+        return save("saved");
+    }
+
+    Savepoint save(String name) {
         original.stop(false);
-        Savepoint saved = original.savepoints().create(directory.resolve("saved"));
+        Savepoint saved = original.savepoints().create(directory.resolve(name));
         original.deploy(original.blueprint());
         return saved;
     }

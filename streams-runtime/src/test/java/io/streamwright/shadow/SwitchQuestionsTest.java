@@ -25,6 +25,7 @@ import io.streamwright.log.simulated.Proxies;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
@@ -104,6 +105,61 @@ final class SwitchQuestionsTest extends SwitchFixture {
         replay(shadow);
 
         assertAsks("partial-state", "has replayed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resetGivesTheOriginalARecordThatTheSavepointLacks_asksUntilThereIsANewOne(boolean newOneIsLive) {
+        startOriginal(sums(this::failing), 11, BAD);
+        Savepoint lacking = save();
+        isFixed = true;
+        original.stop(false);
+        reset(original);
+        original.deploy(original.blueprint());
+        write();
+        restore(lacking);
+        startShadow(sums(this::failing));
+        assertAsks("partial-state", "app was reset, or restored to before the shadow's savepoint");
+
+        shadow.stop(false);
+        shadow.savepoints()
+                .restore(
+                        newOneIsLive ? saveRunning(original) : save("again"),
+                        RestoreOptions.defaults().overwriting());
+        startShadow(sums(this::failing));
+        run(tool());
+        write(1000);
+
+        assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void originalsHistoryIsDeletedAsByKafkasResetTool_asks() {
+        startOriginal(sums(in -> in), 1);
+        restore(save());
+        original.stop(false);
+        original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        original.deploy(original.blueprint());
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "app was reset");
+    }
+
+    @Test
+    void originalGoesBackToTheShadowsSavepoint_needsNoQuestion() {
+        startOriginal(sums(in -> in), 1);
+        Savepoint saved = save();
+        restore(saved);
+        write(10);
+        original.stop(false);
+        original.savepoints().restore(saved, RestoreOptions.defaults().overwriting());
+        original.deploy(original.blueprint());
+        startShadow(sums(in -> in));
+
+        run(tool());
+        write(100);
+
+        assertThat(values("out")).endsWith(111L);
     }
 
     @Test
@@ -606,7 +662,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startOriginal(SwitchQuestionsTest::sumBehindGlobalJoin, 1);
         restore(saveRunning(original));
         if (isReset) {
-            resetShadow();
+            reset(shadow);
         }
         startShadow(SwitchQuestionsTest::sumBehindGlobalJoin);
 
@@ -617,11 +673,11 @@ final class SwitchQuestionsTest extends SwitchFixture {
         }
     }
 
-    private void resetShadow() {
+    private static void reset(SimulatedApp side) {
         DisturbedReset.run(
-                ApplicationReset.of(shadow.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
-                shadow.settingsOfTools(),
-                shadow.logOfTools(),
+                ApplicationReset.of(side.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
+                side.settingsOfTools(),
+                side.logOfTools(),
                 false);
     }
 
@@ -646,7 +702,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
                 .hasMessageContainingAll("--accept partial-correction", "without writing them");
 
         shadow.stop(false);
-        resetShadow();
+        reset(shadow);
         startShadow(version.apply(rebuilds));
         run(tool().correcting(Set.of("out")));
 

@@ -284,6 +284,12 @@ public final class History {
         return events.savepoint(createdMs);
     }
 
+    /** Returns whether a reset or restore has undone a savepoint's state. Kafka's reset tool leaves another {@link #id}. */
+    public boolean hasUndoneSavepoint(long createdMs, String historyId) {
+        return !StoppedApplication.mayBeSame(historyId, id)
+                || isUndone(positionOfSavepoint(createdMs), Rewind::isReset);
+    }
+
     /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */
     public Optional<OutputEnds> outputsAt(long createdMs) {
         return savepoint(createdMs).map(cuts::get);

@@ -84,6 +84,9 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         fields.getOrDefault("rewind", ""),
                         Boolean.parseBoolean(fields.get("skips.input")),
                         Boolean.parseBoolean(fields.get("has.state")),
+                        new Saved(
+                                Long.parseLong(fields.getOrDefault("saved.ms", "0")),
+                                fields.getOrDefault("saved.history", "")),
                         list.apply("exact"),
                         parseOffsets(list.apply("ends")),
                         parseOffsets(list.apply("starts")),
@@ -114,13 +117,14 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      * @param movedInputs those that do not continue at their saved offsets
      */
     public static ShadowRecord ofRestore(
-            String savedId, Map<TopicPartition, Long> endOffsets, Set<String> movedInputs) {
+            String savedId, Saved saved, Map<TopicPartition, Long> endOffsets, Set<String> movedInputs) {
         return new ShadowRecord(
                 savedId,
                 new Beginning(
                         RESTORED,
                         true,
                         true,
+                        saved,
                         Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
                         endOffsets,
                         Map.of(),
@@ -149,6 +153,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                         "rewind=" + beginning.rewind,
                         "skips.input=" + beginning.skipsInput,
                         "has.state=" + beginning.hasState,
+                        "saved.ms=" + beginning.saved.createdMs,
+                        "saved.history=" + beginning.saved.historyId,
                         "exact=" + String.join(",", beginning.exactOutputs),
                         "ends=" + textOf(beginning.endOffsets),
                         "starts=" + textOf(beginning.inputOffsets),
@@ -167,11 +173,22 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     }
 
     /**
+     * Places a savepoint in its application's history.
+     *
+     * @param historyId the id of the deployment topic at that time; empty if unknown
+     */
+    public record Saved(long createdMs, String historyId) {
+        /** Precedes all history. Earlier releases recorded no savepoint. */
+        static final Saved UNKNOWN = new Saved(0, "");
+    }
+
+    /**
      * The shadow's first start, or its first since a reset or restore.
      *
      * @param rewind identifies that reset or restore; empty if there was none
      * @param skipsInput whether it began behind the first input records, whose results only the original has
      * @param hasState whether it began with a savepoint
+     * @param saved that savepoint
      * @param exactOutputs the outputs and global topics whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
      * @param inputOffsets those that it had committed then; none in the records of earlier releases
@@ -181,6 +198,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
             String rewind,
             boolean skipsInput,
             boolean hasState,
+            Saved saved,
             Set<String> exactOutputs,
             Map<TopicPartition, Long> endOffsets,
             Map<TopicPartition, Long> inputOffsets,
@@ -198,6 +216,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                             rewind,
                             skipsInput,
                             hasState,
+                            saved,
                             exactOutputs,
                             endOffsets,
                             inputOffsets,

@@ -290,6 +290,7 @@ public final class ShadowStart {
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
                 areOfTasks(offsets),
+                continued.map(ShadowRecord.Beginning::saved).orElse(ShadowRecord.Saved.UNKNOWN),
                 continued.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
                 ends,
                 Maps.transformValues(offsets, OffsetAndMetadata::offset),

@@ -98,6 +98,8 @@ final class Lifetime implements AutoCloseable {
         application.note(step + ": " + action);
         if (action == Action.MOVE || action == Action.RESCALE) {
             switches.giveUp(); // a shadow follows neither
+        } else if (action == Action.RESET || action == Action.RESTORE) {
+            switches.originalGoesBack();
         }
         if (take(action, step)) {
             tally.took(action);

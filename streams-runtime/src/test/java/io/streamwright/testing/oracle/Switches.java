@@ -51,6 +51,7 @@ final class Switches implements AutoCloseable {
     private Successor shadow;
 
     private boolean isFromSavepoint;
+    private boolean hasOriginalGoneBack;
     private int shadows;
 
     /** Whether a lenient start has run a store with unreadable rows, whose updates are then skipped. */
@@ -140,6 +141,7 @@ final class Switches implements AutoCloseable {
 
     private void addShadow(Step step, boolean fromSavepoint) {
         isFromSavepoint = fromSavepoint;
+        hasOriginalGoneBack = false;
         shadow = application.addShadow(++shadows == 1 ? "shadow" : "shadow-v" + shadows, fromSavepoint);
         if (fromSavepoint) {
             application.bystanders().awaitResult();
@@ -238,6 +240,10 @@ final class Switches implements AutoCloseable {
                         Action.SWITCH);
     }
 
+    void originalGoesBack() {
+        hasOriginalGoneBack = true;
+    }
+
     private boolean hasTaken(Action... actions) {
         return Stream.of(actions).anyMatch(tally::hasTaken);
     }
@@ -306,6 +312,7 @@ final class Switches implements AutoCloseable {
         boolean followsAnAction = switch (question) {
             case "partial-state" ->
                 hasTaken(Action.EDIT, Action.REPLAY, Action.CLEAN)
+                        || (isFromSavepoint && hasOriginalGoneBack && finding.contains("before the shadow's savepoint"))
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)
