@@ -24,4 +24,9 @@ public record Origin(TopicPartition partition, long offset, String topicId, long
     public static String textOf(Uuid topicId) {
         return topicId.equals(Uuid.ZERO_UUID) ? "" : topicId.toString();
     }
+
+    /** Compares two results of {@link #textOf}. */
+    public static boolean mayBeSame(String topicId, String other) {
+        return topicId.isEmpty() || other.isEmpty() || topicId.equals(other);
+    }
 }

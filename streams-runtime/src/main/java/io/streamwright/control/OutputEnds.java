@@ -21,11 +21,12 @@ public record OutputEnds(Map<String, Topic> topics) {
     /** The end offsets of a topic's partitions; none if it did not exist. */
     public record Topic(String id, List<Long> offsets) {}
 
-    /** Returns whether a record is known to be behind the cut, given the id that its topic has now. */
+    /** Returns whether a record is known to be behind the cut, given the id that its topic has now; empty if unknown. */
     public boolean precedes(TopicPartition partition, String topicId, long offset) {
         Topic topic = topics.get(partition.topic());
         return topic != null
-                && (!topic.id.equals(topicId) || offset >= Iterables.get(topic.offsets, partition.partition(), 0L));
+                && (!Origin.mayBeSame(topic.id, topicId)
+                        || offset >= Iterables.get(topic.offsets, partition.partition(), 0L));
     }
 
     public OutputEnds without(Set<String> omitted) {

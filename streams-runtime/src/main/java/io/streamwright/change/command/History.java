@@ -80,7 +80,7 @@ public final class History {
 
         // A copy has other offsets.
         boolean showsGap = events.hasGap()
-                || !events.originalTopicIds().stream().allMatch(original -> StoppedApplication.mayBeSame(original, id));
+                || !events.originalTopicIds().stream().allMatch(original -> Origin.mayBeSame(original, id));
         boolean isIntact = ledger.isIntact()
                 && (end == FIRST_POSITION || application.hasStart(DeploymentTopic.partitionOf(application.id())));
         this.hasGap = showsGap || !isIntact;
@@ -286,8 +286,7 @@ public final class History {
 
     /** Returns whether a reset or restore has undone a savepoint's state. Kafka's reset tool leaves another {@link #id}. */
     public boolean hasUndoneSavepoint(long createdMs, String historyId) {
-        return !StoppedApplication.mayBeSame(historyId, id)
-                || isUndone(positionOfSavepoint(createdMs), Rewind::isReset);
+        return !Origin.mayBeSame(historyId, id) || isUndone(positionOfSavepoint(createdMs), Rewind::isReset);
     }
 
     /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */

@@ -6,6 +6,7 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Event;
 import io.streamwright.control.Events;
 import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
@@ -53,7 +54,7 @@ final class LedgerImport {
         this.isIntact = isInOrder
                 && (presentEnd == 0 || application.hasStart(ledger))
                 && expectedId
-                        .map(id -> exists && StoppedApplication.mayBeSame(id, presentId))
+                        .map(id -> exists && Origin.mayBeSame(id, presentId))
                         .orElse(true);
     }
 

@@ -244,11 +244,6 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
         }
     }
 
-    /** Compares two results of {@link #topicId}. */
-    static boolean mayBeSame(String topicId, String other) {
-        return topicId.isEmpty() || other.isEmpty() || topicId.equals(other);
-    }
-
     /** Returns false if a partition was truncated. Compaction loses no entry, and does not move the start offset. */
     boolean hasStart(TopicPartition partition) {
         return log.topics().startOffsets(Set.of(partition)).containsValue(0L);
@@ -287,7 +282,7 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
     public boolean hasGrown(GrownInput input) {
         String presentId = topicId(input.topic());
         return partitionsOf(Set.of(input.topic())).size() > input.formerCount()
-                && mayBeSame(input.topicId(), presentId);
+                && Origin.mayBeSame(input.topicId(), presentId);
     }
 
     /** Returns the rewind of a reset that moves inputs to these offsets. */
