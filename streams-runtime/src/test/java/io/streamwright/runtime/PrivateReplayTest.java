@@ -27,6 +27,7 @@ import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
@@ -189,8 +190,10 @@ final class PrivateReplayTest {
         assertThat(warnings).anyMatch(warning -> warning.startsWith("3 left out as SUPERSEDED"));
     }
 
-    @Test
-    void keyIsDeletedInAnotherPartitionAndReturnsToItsFirst_staysDeleted() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keyIsDeletedInAnotherPartitionAndReturnsToItsFirst_staysDeleted(boolean rescalesKnowTheTopicId)
+            throws InterruptedException {
         String key = IntStream.range(0, 100)
                 .mapToObj(number -> "key " + number)
                 .filter(name -> KeyPartitioner.partition(name.getBytes(UTF_8), 2) == 1
@@ -202,15 +205,35 @@ final class PrivateReplayTest {
                 .to("out");
         harness.write("rows", key, "bad");
         run();
-        Savepoints.of(settings).rescale(Rescaling.to(2), directory.resolve("first"));
+        savepoints(rescalesKnowTheTopicId).rescale(Rescaling.to(2), directory.resolve("first"));
         harness.write("rows", key, null);
         run();
-        Savepoints.of(settings).rescale(Rescaling.to(3), directory.resolve("second"));
+        savepoints(rescalesKnowTheTopicId).rescale(Rescaling.to(3), directory.resolve("second"));
 
         fixAndReplay();
 
         assertThat(run()).isEmpty();
         assertThat(statuses()).containsExactly(Status.SUPERSEDED);
+    }
+
+    private Savepoints savepoints(boolean knowsTopicIds) {
+        return knowsTopicIds
+                ? Savepoints.of(settings)
+                : Savepoints.of(
+                        settings,
+                        Proxies.mapping(
+                                LogProvider.class,
+                                Logs.installed(),
+                                "open",
+                                (LogClient log) -> Proxies.mapping(
+                                        LogClient.class, log, "topics", PrivateReplayTest::withoutIds)));
+    }
+
+    private static LogTopics withoutIds(LogTopics topics) {
+        return Proxies.around(
+                LogTopics.class,
+                topics,
+                (method, arguments, call) -> method.equals("topicIds") ? Map.of() : call.get());
     }
 
     @Test

@@ -186,8 +186,9 @@ public final class LaterRecords {
 
     private static boolean isOfPresentTopic(GrownInput grown, LogTopics topics) {
         return topics.names().contains(grown.topic())
-                && grown.topicId()
-                        .equals(Origin.textOf(
+                && Origin.mayBeSame(
+                        grown.topicId(),
+                        Origin.textOf(
                                 topics.topicIds(Set.of(grown.topic())).getOrDefault(grown.topic(), Uuid.ZERO_UUID)));
     }
 
