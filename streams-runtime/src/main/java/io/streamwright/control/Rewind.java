@@ -30,11 +30,6 @@ public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean rep
     /** Offsets in a topic, whose id is empty if unknown. */
     public record Range(String topicId, long startOffset, long endOffset) {}
 
-    /** Returns whether the state was deleted, and not replaced by that of a known savepoint. */
-    public boolean isReset() {
-        return backTo == NO_ENTRY && !equals(NOTHING);
-    }
-
     public boolean repeats(Origin origin, boolean isInternal) {
         Range range = ranges.get(origin.partition());
         return range == null

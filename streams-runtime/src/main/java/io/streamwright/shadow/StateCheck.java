@@ -72,7 +72,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                     PARTIAL_STATE,
                     Set.of(),
                     original.id()
-                            + " was reset, or restored to before the shadow's savepoint. So the shadow may lack records that it had"
+                            + " was reset or rescaled, or restored to before the shadow's savepoint. So the shadow may lack records that it had"
                             + " skipped or passed over until then. Start it from a new savepoint. If its results do not depend on them");
         }
     }

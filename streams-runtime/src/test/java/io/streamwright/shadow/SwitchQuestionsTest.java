@@ -119,7 +119,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
         write();
         restore(lacking);
         startShadow(sums(this::failing));
-        assertAsks("partial-state", "app was reset, or restored to before the shadow's savepoint");
+        assertAsks("partial-state", "app was reset or rescaled, or restored to before the shadow's savepoint");
 
         shadow.stop(false);
         shadow.savepoints()
@@ -131,6 +131,22 @@ final class SwitchQuestionsTest extends SwitchFixture {
         write(1000);
 
         assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void originalIsResetAndKeepsItsOffsets_asks() {
+        startOriginal(sums(in -> in), 1);
+        restore(save());
+        original.stop(false);
+        DisturbedReset.run(
+                ApplicationReset.of(original.settingsOfTools()),
+                original.settingsOfTools(),
+                original.logOfTools(),
+                false);
+        original.deploy(original.blueprint());
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "app was reset");
     }
 
     @Test

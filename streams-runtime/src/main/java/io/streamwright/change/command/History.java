@@ -284,9 +284,13 @@ public final class History {
         return events.savepoint(createdMs);
     }
 
-    /** Returns whether a reset or restore has undone a savepoint's state. Kafka's reset tool leaves another {@link #id}. */
+    /**
+     * Returns whether a savepoint's state has since been replaced by other than that of the same or a later one. A rescale counts too, since
+     * a reset that repeats nothing leaves the same entry. Kafka's reset tool leaves another {@link #id}.
+     */
     public boolean hasUndoneSavepoint(long createdMs, String historyId) {
-        return !Origin.mayBeSame(historyId, id) || isUndone(positionOfSavepoint(createdMs), Rewind::isReset);
+        return !Origin.mayBeSame(historyId, id)
+                || isUndone(positionOfSavepoint(createdMs), rewind -> rewind.backTo() == Rewind.NO_ENTRY);
     }
 
     /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */
