@@ -62,6 +62,17 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
         askAboutPresentValues(check);
     }
 
+    /** Only a correction needs this question, since the tables that differ are otherwise named in warnings. */
+    void askBeforeCorrecting(Preflight check) {
+        if (!record.beginning().hasState()) {
+            ask(
+                    check,
+                    FormerInputs.adoptedIn(theirs.stores()),
+                    "the shadow may lack rows of the original's stores ",
+                    ": these are older than its deployment record, as after a move from Kafka Streams, and may have read other topics then. Check with compare that only the intended rows differ");
+        }
+    }
+
     /** The original may since have processed records that it had skipped or passed over. */
     private void askIfSavepointIsUndone(Preflight check) {
         ShadowRecord.Saved saved = record.beginning().saved();

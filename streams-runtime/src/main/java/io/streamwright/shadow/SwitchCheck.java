@@ -118,7 +118,11 @@ final class SwitchCheck {
         checkRunning(original);
         checkRunning(shadow);
         Deployment own = shadow.readImage().deployment();
-        new StateCheck(original, shadow, record, image.deployment(), own).ask(check);
+        var state = new StateCheck(original, shadow, record, image.deployment(), own);
+        state.ask(check);
+        if (!tables.isEmpty()) {
+            state.askBeforeCorrecting(check);
+        }
         new HeldCheck(original, shadow).askAboutJoins(outputs, image.deployment(), own, check);
         tables.forEach(new TableCheck(shadow, record, image.deployment(), own, check)::beforeCorrecting);
         if (!readCopies().isEmpty()) {

@@ -1,8 +1,10 @@
 package io.streamwright.shadow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
@@ -57,6 +59,23 @@ final class FormerInputsTest extends SwitchFixture {
     @Test
     void inputOfACustomStoreIsCreatedAgain_asks() {
         assertAsksAfterReplacing(pairsInACustomStore());
+    }
+
+    @Test
+    void inputWasReplacedBeforeTheFirstRecordAsUnderKafkaStreams_correctionAsks() {
+        startOriginal(namedSums("in"), 100);
+        replaceInput();
+        original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        restartOriginal("in");
+        restartOriginal("in");
+        write(5);
+        startShadow(namedSums("in"));
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContainingAll(
+                        "--accept partial-state", "stores [sums]: these are older than its deployment record");
+        run(tool());
+        assertThat(lines).anyMatch(line -> line.contains("output out is not corrected"));
     }
 
     @Test

@@ -511,10 +511,14 @@ public final class DeploymentCheck {
             // Such topics can come and go between two starts.
             return FormerInputs.untraced(next, "topics that a pattern has matched", nowMs);
         }
+        if (ofRows != null || missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
+            return next;
+        }
         // A partial reset removes the descriptions, and a savepoint of Kafka Streams has none.
-        return ofRows == null && !image.events().lastRewindId().isEmpty() && compatibility.mayHaveRows(now)
-                ? FormerInputs.untraced(next, "input from before a reset or restore", nowMs)
-                : next;
+        if (!image.events().lastRewindId().isEmpty()) {
+            return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
+        }
+        return now.hasOwnChangelog() ? FormerInputs.adopted(next) : next;
     }
 
     private void checkPendingWork(

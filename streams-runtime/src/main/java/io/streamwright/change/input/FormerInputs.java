@@ -23,8 +23,21 @@ import org.apache.kafka.common.Uuid;
 public final class FormerInputs {
     private static final String IDS = "input.ids";
     private static final String LAST = "former.input";
+    private static final String ADOPTED = "adopted";
 
     private FormerInputs() {}
+
+    /** Returns the first record of a store that has rows from before any record, as from Kafka Streams. */
+    public static StoreRecord adopted(StoreRecord store) {
+        return store.noting(ADOPTED, Set.of("true"));
+    }
+
+    /** Returns the {@linkplain #adopted adopted} stores in use. Their inputs may or may not be all that they have had. */
+    public static Set<String> adoptedIn(Map<String, StoreRecord> stores) {
+        return new TreeSet<>(Maps.filterValues(
+                        stores, store -> !store.isOrphaned() && store.notes().containsKey(ADOPTED))
+                .keySet());
+    }
 
     /** Notes the lasting ones among the ids of a store's inputs. */
     public static StoreRecord withIds(StoreRecord store, Map<String, Uuid> ids) {
@@ -42,7 +55,8 @@ public final class FormerInputs {
         Set<String> lost = Sets.union(
                 Sets.difference(had, InputReaders.notedIn(next).keySet()),
                 Maps.difference(idsIn(before), idsIn(next)).entriesDiffering().keySet());
-        return noting(before.noted(LAST).isEmpty() ? next : next.noting(LAST, before.noted(LAST)), lost, nowMs);
+        StoreRecord kept = before.notes().containsKey(ADOPTED) ? adopted(next) : next;
+        return noting(before.noted(LAST).isEmpty() ? kept : kept.noting(LAST, before.noted(LAST)), lost, nowMs);
     }
 
     /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */
