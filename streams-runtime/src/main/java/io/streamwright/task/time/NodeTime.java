@@ -11,11 +11,14 @@ import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopologyNode;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ObjLongConsumer;
@@ -42,6 +45,8 @@ public final class NodeTime {
     private final boolean repartitions;
     /** The calls and timers that its records have passed, parents first. */
     private final Set<OperatorWork> workBefore = new LinkedHashSet<>();
+    /** For each of those operators, whether the calls have ended that were the first to be seen pending. */
+    private final Map<OperatorWork, BooleanSupplier> firstCalls = new HashMap<>();
     /** The nodes with which this one shares a store that expires entries by time, itself included. */
     private final Set<NodeTime> storeUsers = new HashSet<>();
     /** The earlier nodes that write those stores. The node's clock waits for them as for its parents. */
@@ -287,8 +292,21 @@ public final class NodeTime {
             return clock == null ? held : clock.behind(held);
         }
         boolean hasShift = newestForwardedMs != UNKNOWN || shiftMs != 0;
-        return held.behindProcessor(
-                hasShift ? shiftMs : task.shared(TimedNodes.shiftKey(name), 0), hasStores, punctuates);
+        long knownMs = hasShift ? shiftMs : task.shared(TimedNodes.shiftKey(name), 0);
+        Watermark shifted = held.behindProcessor(knownMs, hasStores, punctuates);
+        return !hasShift && knownMs == 0 && awaitsFirstCalls() ? shifted.stopped() : shifted;
+    }
+
+    /**
+     * Returns whether the records are under way from which the node's shift can be learnt. It waits for no later ones, because it may never
+     * forward a record.
+     */
+    private boolean awaitsFirstCalls() {
+        return workBefore().stream()
+                .filter(calls -> calls.pendingCalls() > 0)
+                .anyMatch(calls -> !firstCalls
+                        .computeIfAbsent(calls, OperatorWork::notePendingCalls)
+                        .getAsBoolean());
     }
 
     /** Returns whether the node's time can only be derived from the newest timestamp that it got in any task. */
@@ -428,6 +446,7 @@ public final class NodeTime {
         punctuates = false;
         usesWallClock = false;
         timers = null;
+        firstCalls.clear();
         firedMs = saved.get("fired/" + name);
         hasForwarded = false;
         newestMs = UNKNOWN;

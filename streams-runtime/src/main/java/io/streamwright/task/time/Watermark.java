@@ -84,6 +84,11 @@ record Watermark(
         return new Watermark(time, limit, leaderMs, floorMs, parentFloor, leadMs, sharedLeadMs, delayMs, isIdle);
     }
 
+    /** Returns this watermark for an edge on which a record of any timestamp may come. */
+    Watermark stopped() {
+        return new Watermark(UNKNOWN, UNKNOWN, leaderMs, floorMs, parentFloorMs, leadMs, sharedLeadMs, delayMs, idle);
+    }
+
     /**
      * Returns the watermark behind a user's processor that adds {@code shiftMs} to timestamps. If it may hold records,
      * time advances only with records; if it may forward them from a punctuation, only with those of this task, which
