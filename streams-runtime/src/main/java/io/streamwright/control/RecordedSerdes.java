@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The part of a {@link StoreRecord} that describes the store's serdes.
  *
  * @param types the names of Kafka's serdes, such as {@code Long}, by {@link #keyField} and {@link #valueField}. Other serdes are left out
- * @param keySerializer the class of a store's key serializer; empty if unknown
+ * @param keySerializer the class of a store's key serializer, with any unusual encoding; empty if unknown
  * @param windowBytes the length of the window that the key serializer appends to a record's key, by its field
  * @param hasHeaders whether it is a store with headers, which its serdes get
  * @param accepted the ids of the serde check's findings with which the application has run; empty if it has never run

@@ -1,5 +1,9 @@
 package io.streamwright.rows;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
@@ -7,6 +11,8 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public record StoredSerde<T>(Serde<T> serde, String topic, boolean hasHeaders, boolean keepsHeaders) {
     private static final Pattern OF_KAFKA =
             Pattern.compile("org\\.apache\\.kafka\\.common\\.serialization\\.(?!List)(\\w+?)(S|Des)erializer");
+
+    private static final String NON_ASCII = "é€";
 
     public StoredSerde(Serde<T> serde, String topic, boolean hasHeaders) {
         this(serde, topic, hasHeaders, hasHeaders);
@@ -36,6 +44,17 @@ public record StoredSerde<T>(Serde<T> serde, String topic, boolean hasHeaders, b
         return side == null
                 ? ""
                 : (side.getClass().isHidden() ? side.getClass().getNestHost() : side.getClass()).getName();
+    }
+
+    /** Like {@link #nameOf}, but also tells apart the encodings of Kafka's serializer of strings. */
+    public static String formatOf(@Nullable Serializer<?> serializer) {
+        if (serializer instanceof StringSerializer text && text.getClass() == StringSerializer.class) {
+            byte[] bytes = text.serialize("", NON_ASCII);
+            if (!Arrays.equals(bytes, NON_ASCII.getBytes(UTF_8))) {
+                return nameOf(text) + " in another encoding (" + HexFormat.of().formatHex(bytes) + ")";
+            }
+        }
+        return nameOf(serializer);
     }
 
     public boolean isPure() {

@@ -47,6 +47,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -123,6 +124,43 @@ final class SerdeChangeTest {
                 Renamed::new,
                 Renamed::totalCents));
         assertThat(lastTotal()).isEqualTo("520");
+    }
+
+    @Test
+    void newKeySerdeTakesTheStoredBytesForOtherKeys_warnsOnce() throws InterruptedException {
+        harness.runToEnd(countsBy(Serdes.String()));
+        Topology changed = countsBy(Serdes.serdeFrom(
+                (topic, key) -> reversed(key).getBytes(UTF_8), (topic, bytes) -> reversed(new String(bytes, UTF_8))));
+
+        assertThat(warningsOf(changed, harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("store counts", "StringSerializer", "SerdeChangeTest");
+
+        harness.runToEnd(changed);
+        assertThat(warningsOf(changed, harness.settings())).isEmpty();
+    }
+
+    @Test
+    void keysGetAnotherEncoding_warns() throws InterruptedException {
+        harness.runToEnd(countsBy(Serdes.String()));
+        Serde<String> wide = Serdes.String();
+        wide.configure(Map.of("serializer.encoding", "UTF-16", "deserializer.encoding", "UTF-16"), true);
+
+        assertThat(warningsOf(countsBy(wide), harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("store counts", "in another encoding");
+    }
+
+    private static String reversed(String key) {
+        return new StringBuilder(key).reverse().toString();
+    }
+
+    private static Topology countsBy(Serde<String> keys) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in").groupByKey().count(Materialized.as("counts", keys, Serdes.Long()));
+        return builder.build();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -46,6 +47,7 @@ import java.util.concurrent.Executor;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ import org.slf4j.LoggerFactory;
 final class SerdeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SerdeCheck.class);
     private static final Set<String> TEXT_TYPES = Set.of("String", "UUID");
+    private static final Pattern GENERATED_NAME = Pattern.compile("\\$(\\d|\\$|Proxy)");
     private static final int WIDENING = 32;
     private static final int MAX_OFFSETS_OF_TABLES = 100_000;
     private static final int MAX_FACTS_AT_START = 128;
@@ -129,6 +132,13 @@ final class SerdeCheck {
             place.changesIn(found)
                     .forEach(change ->
                             report.unusable(change.kind(), store.spec().name()));
+        } else if (isLookedUp(place.kind) && place.hasOtherKeySerializer() && !place.isRefused(found)) {
+            // One can take the bytes of the other for another key, and write them again. No trial shows that.
+            report.doubtful(
+                    store.spec().name(),
+                    "has keys that were written by " + place.old.keySerializer()
+                            + ", and will look them up with " + place.keySerializer
+                            + ". Unless both give a key the same bytes, its row is missed. Then go back, and rewrite the keys (docs/change/schemas.md)");
         }
         return place.judge(found, "store", store.spec().name(), report);
     }
@@ -269,7 +279,7 @@ final class SerdeCheck {
                     windowedKeys = new StoredSerde<>(keys, topic, hasHeaders);
                 }
                 if (keys != null && part.equals(HeldData.WHOLE) && !kind.isTopic()) {
-                    keySerializer = StoredSerde.nameOf(keys.serializer());
+                    keySerializer = StoredSerde.formatOf(keys.serializer());
                 }
                 // A windowed key is read in the store of its aggregation.
                 add(window == 0 ? keys : null, true, part, format.keyTopic(applicationId, topic, part));
@@ -394,7 +404,18 @@ final class SerdeCheck {
             }
         }
 
-        private boolean isRefused(Sampled found) {
+        /** Kafka's own serdes are compared by type, and generated names differ between builds of the same code. */
+        boolean hasOtherKeySerializer() {
+            List<String> both = List.of(old.keySerializer(), keySerializer);
+            String field = RecordedSerdes.keyField(kind, HeldData.WHOLE);
+            Set<String> ofKafka = ImmutableSet.of(old.type(field), types.getOrDefault(field, ""));
+            return !old.keySerializer().equals(keySerializer)
+                    && !both.contains("")
+                    && !both.stream().allMatch(GENERATED_NAME.asPredicate())
+                    && (ofKafka.size() == 1 || ofKafka.contains(""));
+        }
+
+        boolean isRefused(Sampled found) {
             return !changesIn(found).isEmpty();
         }
 
