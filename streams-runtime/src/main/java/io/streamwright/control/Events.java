@@ -102,6 +102,11 @@ public final class Events {
                 .orElse("");
     }
 
+    /** Returns the time of the last rewind, by its command's clock. */
+    public OptionalLong lastRewindMs() {
+        return placed(Rewind.class).mapToLong(Placed::timeMs).max();
+    }
+
     /** Returns whether an event of the ledger is a rewind that is not among these. */
     public boolean lacksRewind(Event.Former former) {
         Event event = former.event();
@@ -117,6 +122,10 @@ public final class Events {
     public Optional<Long> savepoint(long createdMs) {
         return Streams.findLast(placed(Event.Savepoint.class).filter(saved -> saved.event.createdMs() == createdMs))
                 .map(Placed::position);
+    }
+
+    public boolean hasSavepointBy(long timeMs) {
+        return eventsOf(Event.Savepoint.class).anyMatch(saved -> saved.createdMs() <= timeMs);
     }
 
     /** Returns, by position, the savepoints that were taken while instances ran. */

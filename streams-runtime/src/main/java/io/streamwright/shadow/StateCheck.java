@@ -62,29 +62,47 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
         askAboutPresentValues(check);
     }
 
-    /** Only a correction needs this question, since the tables that differ are otherwise named in warnings. */
-    void askBeforeCorrecting(Preflight check) {
-        if (!record.beginning().hasState()) {
+    /**
+     * Asks about the original's stores whose past inputs are not on record.
+     *
+     * @param unchecked the outputs in which no comparison would show missing rows: streams, and tables that are corrected
+     */
+    void askAboutAdoptedStores(Preflight check, Set<String> unchecked) {
+        if (unchecked.stream().anyMatch(this::mayDependOnStores)) {
             ask(
                     check,
-                    FormerInputs.adoptedIn(theirs.stores()),
+                    FormerInputs.adoptedBeyond(own.stores(), theirs.stores()),
                     "the shadow may lack rows of the original's stores ",
-                    ": these are older than its deployment record, as after a move from Kafka Streams, and may have read other topics then. Check with compare that only the intended rows differ");
+                    ": their past inputs are not on record, as with Kafka Streams or an earlier release. Check with compare that only the intended results differ. A new savepoint under this release avoids the question, but also carries over wrong rows");
         }
+    }
+
+    /** The record does not tell which stores reach a topic that user code chooses, nor what a custom store reaches. */
+    private boolean mayDependOnStores(String output) {
+        String copy = new ShadowTopics(shadow.id()).copyOf(output);
+        return own.topics().filter(named -> named.outputs().contains(copy)).isEmpty()
+                || own.stores().values().stream()
+                        .anyMatch(store ->
+                                store.isStore() ? store.outputs().contains(output) : InputReaders.areNotedIn(store));
     }
 
     /** The original may since have processed records that it had skipped or passed over. */
     private void askIfSavepointIsUndone(Preflight check) {
         ShadowRecord.Saved saved = record.beginning().saved();
         if (record.beginning().hasState()
-                && History.of(original.application.log(), original.id())
-                        .hasUndoneSavepoint(saved.createdMs(), saved.historyId())) {
+                && !History.of(original.application.log(), original.id())
+                        .continuesSavepoint(
+                                saved.timeMs(shadow.readImage()
+                                        .events()
+                                        .lastRewindMs()
+                                        .orElse(0)),
+                                saved.historyId())) {
             check.ask(
                     PARTIAL_STATE,
                     Set.of(),
                     original.id()
-                            + " was reset or rescaled, or restored to before the shadow's savepoint. So the shadow may lack records that it had"
-                            + " skipped or passed over until then. Start it from a new savepoint. If its results do not depend on them");
+                            + " was reset or rescaled, or restored to before the shadow's savepoint, or its history lacks that savepoint."
+                            + " So the shadow may lack records that it had skipped or passed over until then. Start it from a new savepoint. If its results do not depend on them");
         }
     }
 

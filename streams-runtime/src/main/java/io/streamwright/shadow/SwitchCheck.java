@@ -120,11 +120,10 @@ final class SwitchCheck {
         Deployment own = shadow.readImage().deployment();
         var state = new StateCheck(original, shadow, record, image.deployment(), own);
         state.ask(check);
-        if (!tables.isEmpty()) {
-            state.askBeforeCorrecting(check);
-        }
+        var rows = new TableCheck(shadow, record, image.deployment(), own, check);
+        state.askAboutAdoptedStores(check, Sets.union(tables, Sets.filter(outputs, output -> !rows.isTable(output))));
         new HeldCheck(original, shadow).askAboutJoins(outputs, image.deployment(), own, check);
-        tables.forEach(new TableCheck(shadow, record, image.deployment(), own, check)::beforeCorrecting);
+        tables.forEach(rows::beforeCorrecting);
         if (!readCopies().isEmpty()) {
             ask(
                     "own-output",
@@ -209,8 +208,9 @@ final class SwitchCheck {
     /** Checks only some corrections, and returns warnings. */
     List<String> beforeCorrecting(Set<String> corrected) {
         Deployment theirs = original.readImage().deployment();
-        corrected.forEach(
-                new TableCheck(shadow, record, theirs, shadow.readImage().deployment(), check)::beforeCorrecting);
+        Deployment own = shadow.readImage().deployment();
+        new StateCheck(original, shadow, record, theirs, own).askAboutAdoptedStores(check, corrected);
+        corrected.forEach(new TableCheck(shadow, record, theirs, own, check)::beforeCorrecting);
         check.conclude();
         return Lists.transform(warningsOfCorrections(corrected), line -> "WARNING: " + line);
     }

@@ -71,14 +71,17 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                                         + ". If it is enough to correct the keys that were written since the shadow's first start"));
     }
 
+    boolean isTable(String output) {
+        return !described(own, output).isEmpty();
+    }
+
     /** Checks the outputs that are not corrected, while neither side writes. Returns the lines to report. */
     List<String> compare(Set<String> outputs, Consumer<PostponedComparison> postpone) {
         List<String> lines = new ArrayList<>();
         askAboutUnknownTopics();
         long left = MAX_COMPARED_RECORDS;
         // A new output has a warning of its own.
-        for (String output :
-                Sets.filter(outputs, name -> !described(own, name).isEmpty() && !shadow.isUnwritten(name))) {
+        for (String output : Sets.filter(outputs, name -> isTable(name) && !shadow.isUnwritten(name))) {
             Optional<String> gap = gapInCopy(output);
             Optional<String> doubt = doubtAbout(output);
             Optional<String> obstacle = obstacleToComparing(output);

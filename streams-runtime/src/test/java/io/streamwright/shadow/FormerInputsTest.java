@@ -3,8 +3,13 @@ package io.streamwright.shadow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.change.input.FormerInputs;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
@@ -14,6 +19,7 @@ import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.Stores;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -73,9 +79,122 @@ final class FormerInputsTest extends SwitchFixture {
 
         assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
                 .hasMessageContainingAll(
-                        "--accept partial-state", "stores [sums]: these are older than its deployment record");
+                        "--accept partial-state", "stores [sums]: their past inputs are not on record");
         run(tool());
         assertThat(lines).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void savepointPrecedesTheFirstRecordAsOneOfKafkaStreams_correctionAsksUntilThereIsANewOne() {
+        startOriginal(namedSums("in"), 100);
+        original.stop(false);
+        original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        restore(original.savepoints().create(directory.resolve("saved")));
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContainingAll(
+                        "--accept partial-state", "stores [sums]: their past inputs are not on record");
+
+        shadow.stop(false);
+        shadow.savepoints()
+                .restore(saveRunning(original), RestoreOptions.defaults().overwriting());
+        startShadow(namedSums("in"));
+        run(tool().correcting(Set.of("out")));
+        write(5);
+
+        assertThat(values("out")).containsExactly(100L, 105L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeOfKafkaStreamsFeedsAStream_asks(boolean isCustom) {
+        Consumer<StreamsBuilder> code = isCustom
+                ? pairsInACustomStore()
+                : builder -> {
+                    KStream<String, Long> in = builder.stream("in");
+                    in.join(sumsOf(in), (value, sum) -> sum).to("out");
+                };
+        adoptAfterReplacingInput(code);
+
+        assertAsks("partial-state", "their past inputs are not on record");
+    }
+
+    @Test
+    void streamDoesNotDependOnTheStoreOfKafkaStreams_needsNoQuestion() {
+        adoptAfterReplacingInput(
+                namedSums("in").andThen(builder -> builder.stream("other").to("joined")));
+
+        run(tool());
+
+        assertThat(lines).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void correctionOfAStoreOfKafkaStreamsIsAddedToAnInterruptedSwitch_asks() {
+        adoptAfterReplacingInput(namedSums("in"));
+        assertThatThrownBy(
+                        () -> run(tool().withProgress(line -> Preconditions.checkState(!line.endsWith("is retired")))))
+                .hasMessageContaining("unfinished");
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContaining("their past inputs are not on record");
+    }
+
+    @Test
+    void storeIsOfAnEarlierRelease_correctionAsks() {
+        startOriginal(namedSums("in"), 100);
+        Savepoint saved = save();
+        original.stop(false);
+        original.savepoints()
+                .restore(
+                        SimulatedSavepoint.ofEarlierRelease(saved),
+                        RestoreOptions.defaults().overwriting());
+        restartOriginal("in");
+        startShadow(namedSums("in"));
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContaining("their past inputs are not on record");
+    }
+
+    @Test
+    void originalStillHasTheRecordOfAnEarlierRelease_itsStoresCount() {
+        startOriginal(namedSums("in"), 100);
+        Map<String, StoreRecord> stores = new DeploymentTopic(original.cluster().connect("reader"), "app")
+                .read()
+                .deployment()
+                .stores();
+        assertThat(FormerInputs.adoptedBeyond(stores, stores)).isEmpty();
+
+        assertThat(FormerInputs.adoptedBeyond(
+                        stores, Maps.transformValues(stores, SimulatedSavepoint::ofEarlierRelease)))
+                .containsExactly("sums");
+    }
+
+    @Test
+    void onlyTheShadowJoinsAStreamWithTheStoreOfKafkaStreams_asks() {
+        adoptAfterReplacingInput(builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            in.groupByKey().reduce(Long::sum, Materialized.as("sums"));
+            in.to("out");
+        });
+        shadow.stop(false);
+        startShadow(builder -> {
+            KStream<String, Long> in = builder.stream("in");
+            in.join(in.groupByKey().reduce(Long::sum, Materialized.as("sums")), (value, sum) -> sum)
+                    .to("out");
+        });
+
+        assertAsks("partial-state", "their past inputs are not on record");
+    }
+
+    private void adoptAfterReplacingInput(Consumer<StreamsBuilder> code) {
+        startOriginal(code, 100);
+        replaceInput();
+        original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        original.deploy(build(code));
+        write(5);
+        startShadow(code);
     }
 
     @Test

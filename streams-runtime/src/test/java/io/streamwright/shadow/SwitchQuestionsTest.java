@@ -149,13 +149,23 @@ final class SwitchQuestionsTest extends SwitchFixture {
         assertAsks("partial-state", "app was reset");
     }
 
-    @Test
-    void originalsHistoryIsDeletedAsByKafkasResetTool_asks() {
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void originalsHistoryIsDeletedAsByKafkasResetTool_asks(boolean isDescribed, boolean isRestoredBefore) {
         startOriginal(sums(in -> in), 1);
-        restore(save());
         original.stop(false);
+        if (!isDescribed) {
+            original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+        }
+        Savepoint saved = original.savepoints().create(directory.resolve("saved"));
+        if (isRestoredBefore) {
+            restore(saved);
+        }
         original.cluster().topics().delete(DeploymentTopic.nameFor("app"));
         original.deploy(original.blueprint());
+        if (!isRestoredBefore) {
+            restore(saved);
+        }
         startShadow(sums(in -> in));
 
         assertAsks("partial-state", "app was reset");

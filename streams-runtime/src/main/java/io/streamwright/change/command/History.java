@@ -3,6 +3,7 @@ package io.streamwright.change.command;
 import static io.streamwright.control.Events.FIRST_POSITION;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.change.replay.ReplayTopic;
@@ -285,12 +286,19 @@ public final class History {
     }
 
     /**
-     * Returns whether a savepoint's state has since been replaced by other than that of the same or a later one. A rescale counts too, since
-     * a reset that repeats nothing leaves the same entry. Kafka's reset tool leaves another {@link #id}.
+     * Returns whether the state is known to continue that of a savepoint. It does not after a reset, or the restore of an earlier savepoint. A
+     * rescale counts too, since a reset that repeats nothing leaves the same entry. Kafka's reset tool begins another history, so this one must
+     * have the same {@link #id}, or reach back to the savepoint.
+     *
+     * @param createdMs its time, or bounds for that
      */
-    public boolean hasUndoneSavepoint(long createdMs, String historyId) {
-        return !Origin.mayBeSame(historyId, id)
-                || isUndone(positionOfSavepoint(createdMs), rewind -> rewind.backTo() == Rewind.NO_ENTRY);
+    public boolean continuesSavepoint(Range<Long> createdMs, String historyId) {
+        boolean isSameHistory = id.isEmpty() || historyId.isEmpty()
+                ? events.hasSavepointBy(createdMs.upperEndpoint())
+                : id.equals(historyId);
+        return isSameHistory
+                && !isUndone(
+                        positionOfSavepoint(createdMs.lowerEndpoint()), rewind -> rewind.backTo() == Rewind.NO_ENTRY);
     }
 
     /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */

@@ -511,14 +511,15 @@ public final class DeploymentCheck {
             // Such topics can come and go between two starts.
             return FormerInputs.untraced(next, "topics that a pattern has matched", nowMs);
         }
-        if (ofRows != null || missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
+        boolean hasKnownInputs = ofRows != null && InputReaders.areNotedIn(ofRows);
+        if (hasKnownInputs || missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
             return next;
         }
         // A partial reset removes the descriptions, and a savepoint of Kafka Streams has none.
-        if (!image.events().lastRewindId().isEmpty()) {
+        if (ofRows == null && !image.events().lastRewindId().isEmpty()) {
             return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
         }
-        return now.hasOwnChangelog() ? FormerInputs.adopted(next) : next;
+        return now.hasOwnChangelog() ? FormerInputs.adopted(next, nowMs) : next;
     }
 
     private void checkPendingWork(

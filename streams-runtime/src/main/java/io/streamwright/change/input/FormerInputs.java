@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
@@ -27,15 +28,23 @@ public final class FormerInputs {
 
     private FormerInputs() {}
 
-    /** Returns the first record of a store that has rows from before any record, as from Kafka Streams. */
-    public static StoreRecord adopted(StoreRecord store) {
-        return store.noting(ADOPTED, Set.of("true"));
+    /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams or an earlier release. */
+    public static StoreRecord adopted(StoreRecord store, long nowMs) {
+        return store.noting(ADOPTED, Set.of(Long.toString(nowMs)));
     }
 
-    /** Returns the {@linkplain #adopted adopted} stores in use. Their inputs may or may not be all that they have had. */
-    public static Set<String> adoptedIn(Map<String, StoreRecord> stores) {
-        return new TreeSet<>(Maps.filterValues(
-                        stores, store -> !store.isOrphaned() && store.notes().containsKey(ADOPTED))
+    /**
+     * Returns the {@linkplain #adopted adopted} stores that an original uses, unless the shadow has a savepoint from after their adoption. Their
+     * inputs may or may not be all that they have had.
+     */
+    public static Set<String> adoptedBeyond(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
+        Set<String> had = shadow.values().stream()
+                .flatMap(store -> store.noted(ADOPTED).stream())
+                .collect(Collectors.toSet());
+        Predicate<StoreRecord> isBeyond = store -> InputReaders.areNotedIn(store)
+                ? !had.containsAll(store.noted(ADOPTED))
+                : store.isStore() && store.hasOwnChangelog(); // an earlier release still runs it
+        return new TreeSet<>(Maps.filterValues(original, store -> !store.isOrphaned() && isBeyond.test(store))
                 .keySet());
     }
 
@@ -55,8 +64,12 @@ public final class FormerInputs {
         Set<String> lost = Sets.union(
                 Sets.difference(had, InputReaders.notedIn(next).keySet()),
                 Maps.difference(idsIn(before), idsIn(next)).entriesDiffering().keySet());
-        StoreRecord kept = before.notes().containsKey(ADOPTED) ? adopted(next) : next;
-        return noting(before.noted(LAST).isEmpty() ? kept : kept.noting(LAST, before.noted(LAST)), lost, nowMs);
+        StoreRecord kept = next;
+        for (String note :
+                Sets.intersection(Set.of(ADOPTED, LAST), before.notes().keySet())) {
+            kept = kept.noting(note, before.noted(note));
+        }
+        return noting(kept, lost, nowMs);
     }
 
     /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */

@@ -87,8 +87,12 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     public static boolean areOfEarlierRelease(Map<String, StoreRecord> stores) {
         Collection<StoreRecord> inUse =
                 Collections2.filter(stores.values(), store -> store.isStore() && !store.isOrphaned());
-        return !inUse.isEmpty()
-                && inUse.stream().noneMatch(store -> store.notes().containsKey(NOTE));
+        return !inUse.isEmpty() && inUse.stream().noneMatch(InputReaders::areNotedIn);
+    }
+
+    /** Returns false if an earlier release has described a store. */
+    public static boolean areNotedIn(StoreRecord store) {
+        return store.notes().containsKey(NOTE);
     }
 
     /** Returns the inputs from which a store is computed; none if an earlier release has described it. */

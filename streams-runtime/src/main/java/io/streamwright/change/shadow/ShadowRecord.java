@@ -7,6 +7,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.streamwright.control.DeploymentTopic;
@@ -180,6 +181,11 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     public record Saved(long createdMs, String historyId) {
         /** Precedes all history. Earlier releases recorded no savepoint. */
         static final Saved UNKNOWN = new Saved(0, "");
+
+        /** Returns what is known of its time, given that of its restore. */
+        public Range<Long> timeMs(long restoredMs) {
+            return Range.closed(createdMs, equals(UNKNOWN) ? restoredMs : createdMs);
+        }
     }
 
     /**
