@@ -20,8 +20,10 @@ import io.streamwright.control.StateGaps;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.LossMark;
 import io.streamwright.topology.ShadowTopics;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -77,13 +79,23 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
         }
     }
 
+    /** Warns about those stores, since a filter or join can hide their differences from a comparison. */
+    Optional<String> warningOfAdoptedStores() {
+        return Optional.of(FormerInputs.adoptedBeyond(own.stores(), theirs.stores()))
+                .filter(stores -> !stores.isEmpty())
+                .map(
+                        stores -> "the past inputs of the original's stores " + stores
+                                + " are not on record. If they ever read other topics, the shadow may lack rows that no output shows yet");
+    }
+
     /** The record does not tell which stores reach a topic that user code chooses, nor what a custom store reaches. */
     private boolean mayDependOnStores(String output) {
         String copy = new ShadowTopics(shadow.id()).copyOf(output);
         return own.topics().filter(named -> named.outputs().contains(copy)).isEmpty()
                 || own.stores().values().stream()
-                        .anyMatch(store ->
-                                store.isStore() ? store.outputs().contains(output) : InputReaders.areNotedIn(store));
+                        .anyMatch(store -> store.isStore()
+                                ? !Collections.disjoint(store.outputs(), List.of(output, copy))
+                                : InputReaders.areNotedIn(store));
     }
 
     /** The original may since have processed records that it had skipped or passed over. */

@@ -168,6 +168,9 @@ final class SwitchCheck {
         List<String> lines =
                 new ArrayList<>(warningsOfNewOutputs(new TableCheck(shadow, record, recorded, own, check)));
         lines.addAll(warningsOfCorrections(tables));
+        new StateCheck(original, shadow, record, recorded, own)
+                .warningOfAdoptedStores()
+                .ifPresent(lines::add);
         // A copy outlasts the version of the shadow that has written it.
         Set<String> written =
                 own.topics().map(topics -> declared(topics.outputs())).orElse(outputs);

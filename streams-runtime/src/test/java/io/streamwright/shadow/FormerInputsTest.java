@@ -141,17 +141,29 @@ final class FormerInputsTest extends SwitchFixture {
                 .hasMessageContaining("their past inputs are not on record");
     }
 
-    @Test
-    void storeIsOfAnEarlierRelease_correctionAsks() {
-        startOriginal(namedSums("in"), 100);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void storeIsOfAnEarlierRelease_correctionAsks(boolean hasChangelog) {
+        Consumer<StreamsBuilder> code = hasChangelog
+                ? namedSums("in")
+                : builder -> builder.<String, Long>stream("in")
+                        .groupByKey()
+                        .reduce(
+                                Long::sum,
+                                Materialized.<String, Long>as(Stores.persistentKeyValueStore("sums"))
+                                        .withLoggingDisabled())
+                        .toStream()
+                        .to("out");
+        startOriginal(code, 100);
         Savepoint saved = save();
         original.stop(false);
         original.savepoints()
                 .restore(
                         SimulatedSavepoint.ofEarlierRelease(saved),
                         RestoreOptions.defaults().overwriting());
-        restartOriginal("in");
-        startShadow(namedSums("in"));
+        original.deploy(build(code));
+        original.runFor(3_000);
+        startShadow(code);
 
         assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
                 .hasMessageContaining("their past inputs are not on record");
@@ -186,6 +198,27 @@ final class FormerInputsTest extends SwitchFixture {
         });
 
         assertAsks("partial-state", "their past inputs are not on record");
+    }
+
+    @Test
+    void filterHidesTheDifferenceInAStoreOfKafkaStreams_warns() {
+        adoptAfterReplacingInput(builder -> sumsOf(builder.stream("in"))
+                .toStream()
+                .filter((key, sum) -> sum > 200)
+                .to("out"));
+
+        run(tool());
+
+        assertThat(lines).anyMatch(line -> line.matches("WARNING: the past inputs of .* are not on record.*"));
+    }
+
+    @Test
+    void storeOfKafkaStreamsFeedsAnOutputThatIsReadAgain_correctionAsks() {
+        adoptAfterReplacingInput(
+                namedSums("in").andThen(builder -> builder.stream("out").foreach((key, sum) -> {})));
+
+        assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))
+                .hasMessageContaining("their past inputs are not on record");
     }
 
     private void adoptAfterReplacingInput(Consumer<StreamsBuilder> code) {

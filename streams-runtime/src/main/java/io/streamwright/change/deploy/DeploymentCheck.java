@@ -511,12 +511,15 @@ public final class DeploymentCheck {
             // Such topics can come and go between two starts.
             return FormerInputs.untraced(next, "topics that a pattern has matched", nowMs);
         }
-        boolean hasKnownInputs = ofRows != null && InputReaders.areNotedIn(ofRows);
-        if (hasKnownInputs || missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
+        if (ofRows != null) {
+            boolean isTraced = InputReaders.areNotedIn(ofRows) || !compatibility.mayHaveRows(now);
+            return isTraced ? next : FormerInputs.adopted(next, nowMs);
+        }
+        if (missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
             return next;
         }
         // A partial reset removes the descriptions, and a savepoint of Kafka Streams has none.
-        if (ofRows == null && !image.events().lastRewindId().isEmpty()) {
+        if (!image.events().lastRewindId().isEmpty()) {
             return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
         }
         return now.hasOwnChangelog() ? FormerInputs.adopted(next, nowMs) : next;

@@ -43,7 +43,8 @@ public final class FormerInputs {
                 .collect(Collectors.toSet());
         Predicate<StoreRecord> isBeyond = store -> InputReaders.areNotedIn(store)
                 ? !had.containsAll(store.noted(ADOPTED))
-                : store.isStore() && store.hasOwnChangelog(); // an earlier release still runs it
+                : store.isStore()
+                        && (store.hasOwnChangelog() || store.topic().isEmpty()); // an earlier release still runs it
         return new TreeSet<>(Maps.filterValues(original, store -> !store.isOrphaned() && isBeyond.test(store))
                 .keySet());
     }
