@@ -293,7 +293,7 @@ public final class History {
      * @param createdMs its time, or bounds for that
      */
     public boolean continuesSavepoint(Range<Long> createdMs, String historyId) {
-        boolean isSameHistory = id.isEmpty() || historyId.isEmpty()
+        boolean isSameHistory = (id.isEmpty() || historyId.isEmpty())
                 ? events.hasSavepointBy(createdMs.upperEndpoint())
                 : id.equals(historyId);
         return isSameHistory
