@@ -23,6 +23,9 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
@@ -123,6 +126,14 @@ abstract class SwitchFixture {
 
     void restore(Savepoint saved) {
         shadow.savepoints().restore(saved, RestoreOptions.defaults());
+    }
+
+    static void reset(SimulatedApp side) {
+        DisturbedReset.run(
+                ApplicationReset.of(side.settingsOfTools()).readingAllInputs(StartingPoint.earliest()),
+                side.settingsOfTools(),
+                side.logOfTools(),
+                false);
     }
 
     void write(long... values) {
