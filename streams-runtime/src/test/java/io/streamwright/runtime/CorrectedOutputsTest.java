@@ -12,6 +12,7 @@ import io.streamwright.Topology;
 import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
@@ -41,6 +42,7 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
@@ -625,6 +627,35 @@ final class CorrectedOutputsTest {
 
         assertThat(table()).isEmpty();
         assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
+    }
+
+    @Test
+    void fillGainsAnOutputWhenATaskWithoutRecordsHasDoneItsPart_ends() {
+        app.createTopic("joined", 1);
+        View counts = counts("counts", "p");
+        run(counts, "o1=1");
+        run((orders, others) -> {}, "o2=1");
+        var withoutRecords = new TopicPartition("app-counts-repartition", 1);
+        app.cluster().holdFetches(new TopicPartition("app-counts-changelog", 0)::equals, 10_000);
+        app.deploy(build(counts));
+        app.runUntil(
+                "the task has done its part",
+                () -> Stream.ofNullable(app.committedOffsets().get(withoutRecords))
+                        .anyMatch(offset -> FillPlan.lastIdIn(
+                                        CommittedTime.decode(offset.metadata()).saved())
+                                > 0));
+        app.runFor(1_000);
+        app.stop(true);
+
+        deploy(build((orders, others) -> {
+            counts.add(orders, others);
+            orders.join(orders, Long::sum).toStream().to("joined");
+        }));
+        app.runFor(30_000);
+
+        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
+        assertThat(table()).hasToString("{p1=2}");
+        assertThat(app.read("joined")).extracting(TestRecord::key).containsOnly("o1", "o2");
     }
 
     @Test

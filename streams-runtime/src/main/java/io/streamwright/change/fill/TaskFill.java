@@ -47,6 +47,9 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
     private long estimatedKeys;
     private long logAtMs = Long.MIN_VALUE;
 
+    /** Whether its offsets owe rows although no stage is left, as after the fill's outputs have changed. It may have no other cause to commit. */
+    private boolean isAheadOfOffsets;
+
     /** That of the current stage; null if none is left. */
     private @Nullable KeyScan scan;
 
@@ -86,6 +89,12 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
         } else {
             enter(0);
         }
+        isAheadOfOffsets = scan == null && plan.owesRows(id, committed);
+    }
+
+    @Override
+    public boolean needsCommit() {
+        return isAheadOfOffsets;
     }
 
     private void enter(int next) {
@@ -159,6 +168,7 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
 
     @Override
     public void save(TopicPartition input, SavedTimes saved) {
+        isAheadOfOffsets = false;
         if (scan != null || sentId != SavedTimes.NONE) {
             saved.put(FillPlan.OUTPUTS, outputsHash);
         }
