@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.base.Splitter;
 import io.streamwright.change.command.Question;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.SimulatedApp;
@@ -14,6 +15,8 @@ final class Answers {
     static final String FROM_EARLIEST = "--to-earliest";
 
     private static final Pattern MAY_WRITE = Pattern.compile("reads topic (\\S+) and (?:may )?also write");
+    private static final Pattern KNOWN_TOPICS =
+            Pattern.compile("(?m)^ *the ACLs may hide topics other than \\[([^]]*)]");
     private static final Pattern UNCERTAIN = Pattern.compile("topic (\\S+) may belong to");
     private static final Pattern BY_KEY = Pattern.compile("--by-key ([\\w.-]*\\w)");
     private static final Pattern CONVERTED_KEYS = Pattern.compile("store (\\S+) .*Rescaling\\.byKey");
@@ -46,9 +49,19 @@ final class Answers {
     boolean addFor(String refusal) {
         return byKey.addAll(find(BY_KEY, refusal))
                 || byKey.addAll(find(CONVERTED_KEYS, refusal))
-                || (find(MAY_WRITE, refusal).contains(Accounts.MID) && intermediate.add(Accounts.MID))
+                || (needsIntermediateTopic(refusal) && intermediate.add(Accounts.MID))
                 || (choices.has(Feature.ACLS) && accepted.addAll(hiddenFacts(refusal)))
                 || (acceptsLosses && acceptLosses(refusal));
+    }
+
+    /** Without a record of the application's topics, a command lists only the inputs that have offsets, and asks whether those are all. */
+    private boolean needsIntermediateTopic(String refusal) {
+        boolean isUnlisted = find(KNOWN_TOPICS, refusal).stream()
+                .anyMatch(list -> !Splitter.on(", ").splitToList(list).contains(Accounts.MID));
+        return find(MAY_WRITE, refusal).contains(Accounts.MID)
+                || (isUnlisted
+                        && app.cluster().topics().names().contains(Accounts.MID)
+                        && !app.committedRecords(Accounts.MID).isEmpty());
     }
 
     /** Returns the true answers to what a command cannot find out for lack of an ACL. */
