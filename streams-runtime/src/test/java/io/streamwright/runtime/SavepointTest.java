@@ -132,14 +132,14 @@ final class SavepointTest {
                 .anyMatch(line -> line.startsWith(warning));
     }
 
-    @Test
-    void applicationHasNoDeploymentRecord_restoreAndResetWarnOfItsOutputs() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"WARNING: no output is corrected", "WARNING: only the inputs with committed offsets"})
+    void applicationHasNoDeploymentRecord_restoreAndResetWarn(String warning) throws InterruptedException {
         harness.runToEnd(topology(input -> input.groupByKey()
                 .reduce(String::concat, Materialized.as("texts"))
                 .toStream()
                 .to("out")));
         harness.log().topics().delete(DeploymentTopic.nameFor("app"));
-        String warning = "WARNING: no output is corrected";
 
         assertThat(Savepoints.of(harness.settings())
                         .restore(

@@ -175,6 +175,11 @@ public final class Repair {
             warnings.add("WARNING: no output is corrected, since application " + application.id()
                     + " has not recorded its tables."
                     + " If it writes a table to a topic, that topic may keep outdated rows. Compare it with the table");
+            if (!before.recorded().isComplete()) {
+                warnings.add(
+                        "WARNING: only the inputs with committed offsets are known. If the application writes and reads another topic,"
+                                + " its records there count twice. Let it read that topic before this command, and name it with --intermediate-topics");
+            }
         }
         return warnings;
     }
