@@ -630,6 +630,19 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void mappingLosesItsStoreBeforeTheFillOfItsNewOutput_warns() {
+        run((orders, others) -> {}, "o1=1");
+        app.cluster().holdFetches(partition -> partition.topic().equals("app-orders-changelog"), 10_000);
+        app.deploy(build((orders, others) -> to(orders.mapValues(product -> product, Materialized.as("view")))));
+        app.runFor(1_000);
+        app.stop(true);
+
+        run(MAPPED);
+
+        assertThat(warnings).singleElement().asString().contains("output out", "the fill of [view] has not ended");
+    }
+
+    @Test
     void fillGainsAnOutputWhenATaskWithoutRecordsHasDoneItsPart_ends() {
         app.createTopic("joined", 1);
         View counts = counts("counts", "p");

@@ -246,7 +246,22 @@ final class OutputCheck {
                     "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
+        } else if (losesUnfinishedStore(path, former)) {
+            warn(name, "the fill of " + former.stores() + " has not ended, and no longer reaches it");
         }
+    }
+
+    /** Returns whether a store that still owes rows to an output is no longer before it. */
+    private boolean losesUnfinishedStore(OutputPath path, TableOutput former) {
+        Set<String> lost = Sets.difference(
+                former.stores(),
+                tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet()));
+        return before.fill()
+                .filter(running -> !Collections.disjoint(
+                        lost,
+                        Sets.difference(running.fill().targets(), running.fill().quiet())))
+                .filter(running -> !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing()))
+                .isPresent();
     }
 
     private boolean hasAnotherKeySerde(String store) {
