@@ -629,17 +629,47 @@ final class CorrectedOutputsTest {
         assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
     }
 
-    @Test
-    void mappingLosesItsStoreBeforeTheFillOfItsNewOutput_warns() {
-        run((orders, others) -> {}, "o1=1");
+    static Stream<Named<List<View>>> deploymentsThatGiveUpAFill() {
+        View none = (orders, others) -> {};
+        View stored = (orders, others) -> to(orders.mapValues(product -> product + 1, Materialized.as("view")));
+        View unstored = (orders, others) -> to(orders.mapValues(product -> product + 1));
+        View joined = (orders, others) -> to(orders.leftJoin(others, (order, other) -> order));
+        View joinedTwice = (orders, others) -> {
+            var updates = orders.leftJoin(others, (order, other) -> order).toStream();
+            updates.to("out");
+            updates.to("copy");
+        };
+        UnaryOperator<KTable<String, Long>> counted = table -> {
+            table.groupBy((order, product) -> KeyValue.pair("all", product)).count(Materialized.as("all"));
+            return table;
+        };
+        return Stream.of(
+                Named.of(
+                        "a join with a new output gains a store",
+                        List.of(
+                                (orders, others) -> counted.apply(orders.leftJoin(others, (order, other) -> order)),
+                                (orders, others) -> to(counted.apply(orders.leftJoin(others, (order, other) -> order))),
+                                (orders, others) -> to(counted.apply(
+                                        orders.leftJoin(others, (order, other) -> order, Materialized.as("joined")))))),
+                Named.of("a new output loses its store", List.of(none, stored, unstored)),
+                Named.of("a changed output loses its store", List.of(ORDERS, stored, unstored)),
+                Named.of("a new join loses another output", List.of(none, joinedTwice, joined)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("deploymentsThatGiveUpAFill")
+    void nextDeploymentGivesUpAFill_warns(List<View> versions) {
+        app.createTopic("copy", 1);
+        run(versions.get(0), "o1=1");
         app.cluster().holdFetches(partition -> partition.topic().equals("app-orders-changelog"), 10_000);
-        app.deploy(build((orders, others) -> to(orders.mapValues(product -> product, Materialized.as("view")))));
+        app.deploy(build(versions.get(1)));
         app.runFor(1_000);
         app.stop(true);
 
-        run(MAPPED);
+        run(versions.get(2));
 
-        assertThat(warnings).singleElement().asString().contains("output out", "the fill of [view] has not ended");
+        assertThat(warnings)
+                .anyMatch(line -> line.matches(".*output out .* the fill of an earlier deployment has not ended.*"));
     }
 
     @Test

@@ -200,7 +200,10 @@ final class OutputCheck {
     }
 
     private void compare(String name, OutputPath path, TableOutput former, TableOutput now) {
-        if (fill.id() == Fill.NONE.id() && now.with(true, former.isOutdated()).equals(former)) {
+        boolean losesFill = losesFill(name, path, former);
+        if (!losesFill
+                && fill.id() == Fill.NONE.id()
+                && now.with(true, former.isOutdated()).equals(former)) {
             return; // other instances may already follow what the first one has decided
         }
         if (!former.keyFormat().equals(now.keyFormat())) {
@@ -246,22 +249,32 @@ final class OutputCheck {
                     "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
-        } else if (losesUnfinishedStore(path, former)) {
-            warn(name, "the fill of " + former.stores() + " has not ended, and no longer reaches it");
+        } else if (losesFill) {
+            warn(name, "the fill of an earlier deployment has not ended, and no longer reaches it");
         }
     }
 
-    /** Returns whether a store that still owes rows to an output is no longer before it. */
-    private boolean losesUnfinishedStore(OutputPath path, TableOutput former) {
+    /** Returns whether an unfinished fill owes rows to an output: directly, or through a store that is no longer before it. */
+    private boolean losesFill(String name, OutputPath path, TableOutput former) {
+        RecordedFill running = before.fill().orElse(null);
+        if (running == null || isFilled(path)) {
+            return false;
+        }
+        // The rows of a quiet store reach an output only as corrections.
+        Set<String> corrected = before.corrections().all().stream()
+                .filter(owed ->
+                        owed.kind() == Correction.Kind.UNSENT && owed.outputs().contains(name))
+                .map(Correction::store)
+                .collect(Collectors.toSet());
+        Set<String> owing = Sets.difference(
+                running.fill().targets(), Sets.difference(running.fill().quiet(), corrected));
         Set<String> lost = Sets.difference(
                 former.stores(),
                 tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet()));
-        return before.fill()
-                .filter(running -> !Collections.disjoint(
-                        lost,
-                        Sets.difference(running.fill().targets(), running.fill().quiet())))
-                .filter(running -> !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing()))
-                .isPresent();
+        return owing.stream()
+                        .anyMatch(target -> lost.contains(target)
+                                || FillPlan.outputsIn(target).contains(name))
+                && !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing());
     }
 
     private boolean hasAnotherKeySerde(String store) {
