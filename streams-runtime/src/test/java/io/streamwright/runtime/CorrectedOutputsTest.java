@@ -21,6 +21,7 @@ import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -639,21 +640,70 @@ final class CorrectedOutputsTest {
             updates.to("out");
             updates.to("copy");
         };
-        UnaryOperator<KTable<String, Long>> counted = table -> {
-            table.groupBy((order, product) -> KeyValue.pair("all", product)).count(Materialized.as("all"));
-            return table;
-        };
         return Stream.of(
                 Named.of(
                         "a join with a new output gains a store",
                         List.of(
-                                (orders, others) -> counted.apply(orders.leftJoin(others, (order, other) -> order)),
-                                (orders, others) -> to(counted.apply(orders.leftJoin(others, (order, other) -> order))),
-                                (orders, others) -> to(counted.apply(
+                                (orders, others) -> counted(orders.leftJoin(others, (order, other) -> order)),
+                                (orders, others) -> to(counted(orders.leftJoin(others, (order, other) -> order))),
+                                (orders, others) -> to(counted(
                                         orders.leftJoin(others, (order, other) -> order, Materialized.as("joined")))))),
+                Named.of(
+                        "a store before a stream is removed",
+                        List.of(
+                                none,
+                                (orders, others) -> to(throughAStream(
+                                        orders.mapValues(product -> product + 1, Materialized.as("view")))),
+                                (orders, others) -> to(throughAStream(orders.mapValues(product -> product + 1))))),
                 Named.of("a new output loses its store", List.of(none, stored, unstored)),
                 Named.of("a changed output loses its store", List.of(ORDERS, stored, unstored)),
                 Named.of("a new join loses another output", List.of(none, joinedTwice, joined)));
+    }
+
+    private static KTable<String, Long> counted(KTable<String, Long> table) {
+        table.groupBy((order, product) -> KeyValue.pair("all", product)).count(Materialized.as("all"));
+        return table;
+    }
+
+    private static KTable<String, Long> throughAStream(KTable<String, Long> table) {
+        return table.toStream().toTable(Materialized.as("copied"));
+    }
+
+    private void stopBeforeFill(Topology topology) {
+        app.cluster().holdFetches(partition -> partition.topic().equals("app-orders-changelog"), 10_000);
+        app.deploy(topology);
+        app.runFor(1_000);
+        app.stop(true);
+    }
+
+    @Test
+    void sourceLosesItsStoreBeforeTheFillOfAView_warnsOfTheViewAndItsOutput() {
+        run((orders, others) -> {}, "o1=1");
+        stopBeforeFill(build((orders, others) -> to(orders.filter((order, product) -> true, Materialized.as("view")))));
+        var builder = new StreamsBuilder();
+        to(builder.<String, Long>table("orders").filter((order, product) -> true, Materialized.as("view")));
+        builder.table("others", Materialized.as("others"));
+
+        assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(builder.build(settings))))
+                .anyMatch(line -> line.contains("store view is not filled"))
+                .anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void restartComesBeforeTheFillOfAJoinThatFeedsACount_outputOfTheCountGetsNoWarning() {
+        app.createTopic("copy", 1);
+        View joined = (orders, others) -> {
+            KStream<String, Long> updates =
+                    orders.leftJoin(others, (order, other) -> order).toStream();
+            updates.to("copy");
+            to(updates.groupByKey().count(Materialized.as("updates")));
+        };
+        run((orders, others) -> {}, "o1=1");
+        stopBeforeFill(build(joined));
+
+        run(joined);
+
+        assertExactly("{o1=1}");
     }
 
     @ParameterizedTest
@@ -661,10 +711,7 @@ final class CorrectedOutputsTest {
     void nextDeploymentGivesUpAFill_warns(List<View> versions) {
         app.createTopic("copy", 1);
         run(versions.get(0), "o1=1");
-        app.cluster().holdFetches(partition -> partition.topic().equals("app-orders-changelog"), 10_000);
-        app.deploy(build(versions.get(1)));
-        app.runFor(1_000);
-        app.stop(true);
+        stopBeforeFill(build(versions.get(1)));
 
         run(versions.get(2));
 

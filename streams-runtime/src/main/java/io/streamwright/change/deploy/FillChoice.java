@@ -196,16 +196,16 @@ final class FillChoice {
     }
 
     private void reportMissingRows(TableOperator table, String name) {
-        if (!changes.isNew(name) || !changes.lacksChangelog(name)) {
-            return;
-        }
-        if (tables.before(table).stream().anyMatch(other -> other.kind() == Kind.SOURCE && hasConsumedInput(other))) {
+        boolean isNew = changes.isNew(name) && changes.lacksChangelog(name);
+        if (isNew
+                && tables.before(table).stream()
+                        .anyMatch(other -> other.kind() == Kind.SOURCE && hasConsumedInput(other))) {
             report.incompatible(
                     OUTDATED,
                     name,
                     "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as,"
                             + " and restore it from its topic with topology.optimization=reuse.ktable.source.topics");
-        } else {
+        } else if (isNew || unfinished.targets().contains(name)) {
             report.doubtful(name, "is not filled, because no store before it has its rows");
         }
     }

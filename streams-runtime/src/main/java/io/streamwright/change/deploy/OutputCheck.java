@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -254,7 +255,7 @@ final class OutputCheck {
         }
     }
 
-    /** Returns whether an unfinished fill owes rows to an output: directly, or through a store that is no longer before it. */
+    /** Returns whether an unfinished fill owes rows to an output, directly or through a store, and the next one does not bring them. */
     private boolean losesFill(String name, OutputPath path, TableOutput former) {
         RecordedFill running = before.fill().orElse(null);
         if (running == null || isFilled(path)) {
@@ -268,13 +269,21 @@ final class OutputCheck {
                 .collect(Collectors.toSet());
         Set<String> owing = Sets.difference(
                 running.fill().targets(), Sets.difference(running.fill().quiet(), corrected));
-        Set<String> lost = Sets.difference(
-                former.stores(),
-                tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet()));
-        return owing.stream()
-                        .anyMatch(target -> lost.contains(target)
-                                || FillPlan.outputsIn(target).contains(name))
+        Set<String> planned =
+                next.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets();
+        Set<String> upstream =
+                tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet());
+        Predicate<String> isGivenUp = target -> FillPlan.outputsIn(target).contains(name)
+                ? planned.stream().noneMatch(other -> FillPlan.outputsIn(other).contains(name))
+                : (former.stores().contains(target) || reaches(before, target, name))
+                        && !(planned.contains(target) && (upstream.contains(target) || reaches(next, target, name)));
+        return owing.stream().anyMatch(isGivenUp)
                 && !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing());
+    }
+
+    private static boolean reaches(Deployment deployment, String store, String output) {
+        StoreRecord recorded = deployment.stores().get(store);
+        return recorded != null && recorded.outputs().contains(output);
     }
 
     private boolean hasAnotherKeySerde(String store) {
