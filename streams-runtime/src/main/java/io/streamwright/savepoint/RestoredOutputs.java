@@ -8,6 +8,7 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.correct.StaleKey;
+import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -105,9 +106,14 @@ final class RestoredOutputs implements AutoCloseable {
                 Maps.filterValues(described(), output -> output.obstacle().equals(Optional.of(Obstacle.UNLOGGED)))
                         .keySet(),
                 Obstacle.UNLOGGED.text());
-        before.fill()
-                .ifPresent(running -> running.quiet()
-                        .forEach(store -> warn(outputsOf(store), "store " + store + " was still being filled")));
+        before.fill().ifPresent(running -> {
+            running.quiet().forEach(store -> warn(outputsOf(store), "store " + store + " was still being filled"));
+            running.fill()
+                    .targets()
+                    .forEach(target -> warn(
+                            Sets.intersection(Set.copyOf(FillPlan.outputsIn(target)), before.outputNames()),
+                            "it was still being filled"));
+        });
     }
 
     private boolean knowsFormerState() {

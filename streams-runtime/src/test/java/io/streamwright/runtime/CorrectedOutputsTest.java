@@ -690,6 +690,48 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void viewBecomesTheTableOfAStreamBeforeItsFill_warns() {
+        run((orders, others) -> {}, "o1=1");
+        stopBeforeFill(build((orders, others) -> orders.filter((order, product) -> true, Materialized.as("view"))));
+
+        assertThat(Warnings.of(
+                        DeploymentReport.class,
+                        () -> app.deploy(
+                                build((orders, others) -> orders.toStream().toTable(Materialized.as("view"))))))
+                .anyMatch(line -> line.contains("store view is not filled"));
+    }
+
+    @Test
+    void joinLosesItsOnlyNamedOutputBeforeItsFill_warnsOfTheChosenTopics() {
+        app.createTopic("copy", 1);
+        Function<Boolean, View> version = hasCopy -> (orders, others) -> {
+            KStream<String, Long> updates =
+                    orders.leftJoin(others, (order, other) -> order).toStream();
+            updates.to((order, product, context) -> "out");
+            if (hasCopy) {
+                updates.to("copy");
+            }
+        };
+        run((orders, others) -> {}, "o1=1");
+        stopBeforeFill(build(version.apply(true)));
+
+        run(version.apply(false));
+
+        assertThat(warnings).anyMatch(line -> line.contains("the fill of an earlier deployment has not ended"));
+    }
+
+    @Test
+    void restoreComesBeforeTheFillOfAJoinsNewOutput_warns() {
+        run((orders, others) -> counted(orders.leftJoin(others, (order, other) -> order)), "o1=1");
+        Savepoint backup = save();
+        stopBeforeFill(build((orders, others) -> to(counted(orders.leftJoin(others, (order, other) -> order)))));
+
+        restore(backup);
+
+        assertThat(warnings).anyMatch(line -> line.matches(".*output out .* it was still being filled.*"));
+    }
+
+    @Test
     void restartComesBeforeTheFillOfAJoinThatFeedsACount_outputOfTheCountGetsNoWarning() {
         app.createTopic("copy", 1);
         View joined = (orders, others) -> {

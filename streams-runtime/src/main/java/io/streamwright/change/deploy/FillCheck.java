@@ -76,13 +76,21 @@ record FillCheck(
             AcceptedChanges accepted,
             long nowMs,
             DeploymentReport report) {
+        Optional<RecordedFill> unfinished =
+                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
+        Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
+        for (String store : Sets.intersection(former.targets(), now.keySet())) {
+            if (topology.tables()
+                    .ofStore(store)
+                    .filter(TableOperator::isDerived)
+                    .isEmpty()) {
+                report.doubtful(store, "is not filled, because it no longer derives from tables");
+            }
+        }
         if (topology.tables().all().stream()
                 .noneMatch(table -> table.isDerived() && table.kind() != TableOperator.Kind.TO_STREAM)) {
             return Optional.empty();
         }
-        Optional<RecordedFill> unfinished =
-                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
-        Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
         StoreChanges changes = changes(now, missingChangelogs);
         var owners = new NameOwners(topology, before, now);
         if (unfinished.isPresent()

@@ -250,7 +250,8 @@ final class OutputCheck {
                     "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
                             + ": the operators or stores before it have changed, and no table is rebuilt. "
                             + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
-        } else if (losesFill) {
+        }
+        if (losesFill) {
             warn(name, "the fill of an earlier deployment has not ended, and no longer reaches it");
         }
     }
@@ -277,7 +278,11 @@ final class OutputCheck {
                 ? planned.stream().noneMatch(other -> FillPlan.outputsIn(other).contains(name))
                 : (former.stores().contains(target) || reaches(before, target, name))
                         && !(planned.contains(target) && (upstream.contains(target) || reaches(next, target, name)));
-        return owing.stream().anyMatch(isGivenUp)
+        // The name of a stream does not have the topics that user code chooses.
+        boolean mayLoseStream = former.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED))
+                && Sets.difference(owing, planned).stream()
+                        .anyMatch(target -> !FillPlan.outputsIn(target).isEmpty());
+        return (mayLoseStream || owing.stream().anyMatch(isGivenUp))
                 && !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing());
     }
 
