@@ -1,7 +1,9 @@
 package io.streamwright.control;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -42,6 +44,18 @@ public record Fill(
     /** Returns a number that changes with the outputs. */
     public long outputsHash() {
         return String.join(",", Sets.filter(targets, Fill::isOutput)).hashCode();
+    }
+
+    /** Returns the name of a stream that writes these topics. */
+    public static String nameOfOutputs(List<String> topics) {
+        return OUTPUT + String.join(" and ", topics);
+    }
+
+    /** Returns the topics in such a name; none for that of a store. */
+    public static List<String> outputsIn(String target) {
+        return target.startsWith(OUTPUT)
+                ? Splitter.on(" and ").splitToList(target.substring(OUTPUT.length()))
+                : List.of();
     }
 
     private static boolean isOutput(String target) {

@@ -8,10 +8,10 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.correct.StaleKey;
-import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
+import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.StoreRecord;
@@ -111,7 +111,7 @@ final class RestoredOutputs implements AutoCloseable {
             running.fill()
                     .targets()
                     .forEach(target -> warn(
-                            Sets.intersection(Set.copyOf(FillPlan.outputsIn(target)), before.outputNames()),
+                            Sets.intersection(Set.copyOf(Fill.outputsIn(target)), before.outputNames()),
                             "it was still being filled"));
         });
     }

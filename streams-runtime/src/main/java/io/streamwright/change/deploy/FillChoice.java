@@ -174,7 +174,7 @@ final class FillChoice {
         List<String> outputs = topology.outputsOf(flow.from(stream.node()));
         return Sets.difference(unfinished.targets(), unfinished.quiet()).stream()
                 .anyMatch(target ->
-                        target.equals(FillPlan.nameOfOutputs(outputs)) || changes.removesWriterOf(target, outputs));
+                        target.equals(Fill.nameOfOutputs(outputs)) || changes.removesWriterOf(target, outputs));
     }
 
     /** Returns whether a table has a store that the previous deployment kept up to date. */

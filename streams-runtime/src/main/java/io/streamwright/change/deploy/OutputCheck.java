@@ -274,14 +274,14 @@ final class OutputCheck {
                 next.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets();
         Set<String> upstream =
                 tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet());
-        Predicate<String> isGivenUp = target -> FillPlan.outputsIn(target).contains(name)
-                ? planned.stream().noneMatch(other -> FillPlan.outputsIn(other).contains(name))
+        Predicate<String> isGivenUp = target -> Fill.outputsIn(target).contains(name)
+                ? planned.stream().noneMatch(other -> Fill.outputsIn(other).contains(name))
                 : (former.stores().contains(target) || reaches(before, target, name))
                         && !(planned.contains(target) && (upstream.contains(target) || reaches(next, target, name)));
         // The name of a stream does not have the topics that user code chooses.
         boolean mayLoseStream = former.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED))
                 && Sets.difference(owing, planned).stream()
-                        .anyMatch(target -> !FillPlan.outputsIn(target).isEmpty());
+                        .anyMatch(target -> !Fill.outputsIn(target).isEmpty());
         return (mayLoseStream || owing.stream().anyMatch(isGivenUp))
                 && !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing());
     }

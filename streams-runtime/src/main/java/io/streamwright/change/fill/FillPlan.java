@@ -2,7 +2,6 @@ package io.streamwright.change.fill;
 
 import static java.util.Optional.empty;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
@@ -85,20 +84,8 @@ public final class FillPlan {
                         .anyMatch(other ->
                                 other.kind() == Kind.JOIN && other.store().isEmpty());
         return isOfJoin
-                ? nameOfOutputs(topology.outputsOf(flow.from(table.node())))
+                ? Fill.nameOfOutputs(topology.outputsOf(flow.from(table.node())))
                 : table.store().orElse("");
-    }
-
-    /** Returns the name of a stream that writes these topics. */
-    public static String nameOfOutputs(List<String> topics) {
-        return Fill.OUTPUT + String.join(" and ", topics);
-    }
-
-    /** Returns the topics in such a name; none for that of a store. */
-    public static List<String> outputsIn(String target) {
-        return target.startsWith(Fill.OUTPUT)
-                ? Splitter.on(" and ").splitToList(target.substring(Fill.OUTPUT.length()))
-                : List.of();
     }
 
     private void addStages(TableOperator table, Set<String> fed) {
