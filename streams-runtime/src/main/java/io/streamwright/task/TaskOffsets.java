@@ -136,7 +136,8 @@ final class TaskOffsets {
     /**
      * Returns the inputs and times to committed offsets, and starts the processors.
      *
-     * @return whether a start offset must be committed, because a restart would choose a later one and skip records
+     * @return whether a start offset must be committed: a restart would choose a later one and skip records, or the task's other inputs
+     *     have offsets, and its progress counts only when all of them show it
      */
     boolean rewind(Map<TopicPartition, OffsetAndMetadata> committed, Runnable initProcessors) {
         boolean commitsStart = false;
@@ -152,7 +153,8 @@ final class TaskOffsets {
             time.table().unpack(metadata.saved());
             saved.merge(metadata.saved());
             metadata.closings().forEach(context.time()::close);
-            commitsStart |= position == null && inputs.startOffsets().isMoving(queue.partition());
+            commitsStart |= position == null
+                    && (!committed.isEmpty() || inputs.startOffsets().isMoving(queue.partition()));
         }
         context.transactionBeginsAt(offsets);
         if (!committed.isEmpty()

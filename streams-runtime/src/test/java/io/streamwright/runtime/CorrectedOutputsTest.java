@@ -791,6 +791,35 @@ final class CorrectedOutputsTest {
     }
 
     @Test
+    void idleTaskLosesTheOffsetOfOneInputDuringAFill_fillEnds() {
+        app.createTopic("clicks", 2);
+        Function<View, Topology> withClicks = view -> {
+            var builder = new StreamsBuilder();
+            KTable<String, Long> orders = builder.table("orders", Materialized.as("orders"));
+            builder.<String, Long>stream("clicks").join(orders, Long::sum);
+            view.add(orders, orders);
+            return builder.build(settings);
+        };
+        write("orders", "o1=1", "o2=1", "o3=1", "o4=1");
+        run(withClicks.apply((orders, others) -> {}));
+        Topology filled = withClicks.apply(
+                (orders, others) -> to(orders.filter((order, product) -> true, Materialized.as("view"))));
+        app.cluster().holdFetches(new TopicPartition("app-orders-changelog", 0)::equals, 10_000);
+        app.deploy(filled);
+        app.runUntil("one task has done its part", () -> !table().isEmpty());
+        app.runFor(1_000);
+        app.stop(true);
+        app.cluster().topics().delete("clicks");
+        app.createTopic("clicks", 2);
+
+        deploy(filled);
+        app.runFor(30_000);
+
+        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
+        assertExactly("{o1=1, o2=1, o3=1, o4=1}");
+    }
+
+    @Test
     void joinGainsAStoreWhileAStreamWaitsForAnotherFill_bothFillsEnd() {
         run(
                 (orders, others) -> to(orders.leftJoin(
