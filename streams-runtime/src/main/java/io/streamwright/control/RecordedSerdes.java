@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * The part of a {@link StoreRecord} that describes the store's serdes.
  *
  * @param types the names of Kafka's serdes, such as {@code Long}, by {@link #keyField} and {@link #valueField}. Other serdes are left out
- * @param keySerializer the class of a store's key serializer, with any unusual encoding; empty if unknown
+ * @param encodings a mark of each encoding of strings other than UTF-8, by the same fields
+ * @param keySerializer the class of a store's key serializer; empty if unknown
  * @param windowBytes the length of the window that the key serializer appends to a record's key, by its field
  * @param hasHeaders whether it is a store with headers, which its serdes get
  * @param accepted the ids of the serde check's findings with which the application has run; empty if it has never run
@@ -24,14 +25,19 @@ import java.util.stream.Stream;
  */
 public record RecordedSerdes(
         Map<String, String> types,
+        Map<String, String> encodings,
         String keySerializer,
         Map<String, Integer> windowBytes,
         boolean hasHeaders,
         Optional<Set<String>> accepted) {
-    public static final RecordedSerdes UNKNOWN = new RecordedSerdes(Map.of(), "", Map.of(), false, Optional.empty());
+    public static final RecordedSerdes UNKNOWN =
+            new RecordedSerdes(Map.of(), Map.of(), "", Map.of(), false, Optional.empty());
+
+    private static final String ENCODING = ".encoding";
 
     public RecordedSerdes {
         types = ImmutableSortedMap.copyOf(Maps.filterValues(types, type -> !type.isEmpty()));
+        encodings = ImmutableSortedMap.copyOf(Maps.filterValues(encodings, mark -> !mark.isEmpty()));
         windowBytes = ImmutableSortedMap.copyOf(Maps.filterValues(windowBytes, bytes -> bytes > 0));
     }
 
@@ -49,8 +55,10 @@ public record RecordedSerdes(
     }
 
     static RecordedSerdes parse(Map<String, String> fields) {
+        Map<String, String> types = Maps.filterKeys(fields, name -> name.endsWith(".type"));
         return new RecordedSerdes(
-                Maps.filterKeys(fields, name -> name.endsWith(".type")),
+                types,
+                Maps.asMap(types.keySet(), field -> fields.getOrDefault(field + ENCODING, "")),
                 fields.getOrDefault("key.serializer", ""),
                 Maps.transformValues(Maps.filterKeys(fields, name -> name.endsWith(".window.bytes")), Integer::valueOf),
                 Boolean.parseBoolean(fields.get("serdes.headers")),
@@ -77,6 +85,9 @@ public record RecordedSerdes(
         return Stream.concat(types.entrySet().stream(), windowBytes.entrySet().stream())
                         .map(type -> type.getKey() + "=" + type.getValue() + "\n")
                         .collect(Collectors.joining())
+                + encodings.entrySet().stream()
+                        .map(mark -> mark.getKey() + ENCODING + "=" + mark.getValue() + "\n")
+                        .collect(Collectors.joining())
                 + (keySerializer.isEmpty() ? "" : "key.serializer=" + keySerializer + "\n")
                 + "serdes.headers=" + hasHeaders
                 + accepted.map(ids -> "\nserdes.accepted=" + String.join(",", new TreeSet<>(ids)))
@@ -86,6 +97,7 @@ public record RecordedSerdes(
     RecordedSerdes withoutTypes(Predicate<String> fields) {
         return new RecordedSerdes(
                 Maps.filterKeys(types, field -> !fields.test(field)),
+                Maps.filterKeys(encodings, field -> !fields.test(field)),
                 fields.test(keyField(RowKind.TABLE, "")) ? "" : keySerializer,
                 windowBytes,
                 hasHeaders,

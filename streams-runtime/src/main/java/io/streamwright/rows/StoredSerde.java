@@ -46,15 +46,15 @@ public record StoredSerde<T>(Serde<T> serde, String topic, boolean hasHeaders, b
                 : (side.getClass().isHidden() ? side.getClass().getNestHost() : side.getClass()).getName();
     }
 
-    /** Like {@link #nameOf}, but also tells apart the encodings of Kafka's serializer of strings. */
-    public static String formatOf(@Nullable Serializer<?> serializer) {
+    /** Tells apart the encodings of Kafka's serializer of strings. Empty for UTF-8, and for any other serializer. */
+    public static String encodingOf(@Nullable Serializer<?> serializer) {
         if (serializer instanceof StringSerializer text && text.getClass() == StringSerializer.class) {
             byte[] bytes = text.serialize("", NON_ASCII);
             if (!Arrays.equals(bytes, NON_ASCII.getBytes(UTF_8))) {
-                return nameOf(text) + " in another encoding (" + HexFormat.of().formatHex(bytes) + ")";
+                return HexFormat.of().formatHex(bytes);
             }
         }
-        return nameOf(serializer);
+        return "";
     }
 
     public boolean isPure() {

@@ -45,7 +45,12 @@ final class EntryTest {
     @Test
     void store_hasItsReleasedBytes() {
         var serdes = new RecordedSerdes(
-                Map.of("key.type", "Long"), "", Map.of("key.window.bytes", 8), true, Optional.of(Set.of("f1")));
+                Map.of("key.type", "Long"),
+                Map.of(),
+                "",
+                Map.of("key.window.bytes", 8),
+                true,
+                Optional.of(Set.of("f1")));
         var rows = new Partitioning(
                 RowKind.TABLE,
                 Partitioning.Owner.KEY,

@@ -113,7 +113,12 @@ final class RandomEntries {
 
     private StoreRecord store() {
         var serdes = new RecordedSerdes(
-                Map.of("key.type", name()), name(), Map.of("key.window.bytes", count()), flag(), maybe(this::names));
+                Map.of("key.type", name()),
+                Map.of("key.type", name()),
+                name(),
+                Map.of("key.window.bytes", count()),
+                flag(),
+                maybe(this::names));
         return new StoreRecord(
                 "window store (size " + number() + " ms)",
                 name(),

@@ -144,13 +144,52 @@ final class SerdeChangeTest {
     @Test
     void keysGetAnotherEncoding_warns() throws InterruptedException {
         harness.runToEnd(countsBy(Serdes.String()));
-        Serde<String> wide = Serdes.String();
-        wide.configure(Map.of("serializer.encoding", "UTF-16", "deserializer.encoding", "UTF-16"), true);
 
-        assertThat(warningsOf(countsBy(wide), harness.settings()))
+        assertThat(warningsOf(countsBy(utf16()), harness.settings()))
                 .singleElement()
                 .asString()
-                .contains("store counts", "in another encoding");
+                .contains("store counts", "keys were written in another encoding");
+    }
+
+    @Test
+    void valuesGetAnotherEncoding_warnsOnce() throws InterruptedException {
+        harness.runToEnd(latestAs(Serdes.String()));
+
+        assertThat(warningsOf(latestAs(utf16()), harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("store latest", "values were written in another encoding");
+
+        harness.runToEnd(latestAs(utf16()));
+        assertThat(warningsOf(latestAs(utf16()), harness.settings())).isEmpty();
+    }
+
+    @Test
+    void keysOfAnOutputGetAnotherEncoding_warns() throws InterruptedException {
+        harness.runToEnd(tableWrittenWith(Serdes.String()));
+
+        assertThat(warningsOf(tableWrittenWith(utf16()), harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("output out", "its key serializer has changed");
+    }
+
+    private static Serde<String> utf16() {
+        Serde<String> serde = Serdes.String();
+        serde.configure(Map.of("serializer.encoding", "UTF-16", "deserializer.encoding", "UTF-16"), false);
+        return serde;
+    }
+
+    private static Topology latestAs(Serde<String> values) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in").toTable(Materialized.as("latest", Serdes.String(), values));
+        return builder.build();
+    }
+
+    private static Topology tableWrittenWith(Serde<String> keys) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>table("in", Materialized.as("rows")).toStream().to("out", Produced.keySerde(keys));
+        return builder.build();
     }
 
     private static String reversed(String key) {

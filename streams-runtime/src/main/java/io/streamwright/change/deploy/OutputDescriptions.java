@@ -1,11 +1,14 @@
 package io.streamwright.change.deploy;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.control.TableOutput;
+import io.streamwright.rows.StoredSerde;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 
 /** Describes the outputs of a topology so that a later start can tell whether they get other rows. No generated name is part of that. */
@@ -82,6 +86,11 @@ final class OutputDescriptions {
         Serializer<?> own = sink.keySerializer();
         Class<?> type = own != null ? own.getClass() : config.getClass(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG);
         String name = type == null ? "" : type.getSimpleName();
-        return name.matches("\\w+") ? name.replaceFirst("(Serde|Serializer)$", "") : "";
+        Serializer<?> configured = own == null && Serdes.StringSerde.class.equals(type)
+                ? requireNonNull(config.defaultKeySerde()).serializer()
+                : own;
+        return name.matches("\\w+")
+                ? name.replaceFirst("(Serde|Serializer)$", "") + StoredSerde.encodingOf(configured)
+                : "";
     }
 }

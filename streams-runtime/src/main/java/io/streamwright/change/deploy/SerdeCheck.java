@@ -245,6 +245,7 @@ final class SerdeCheck {
         private final Map<String, Side<?>> sides = new TreeMap<>();
 
         private final Map<String, String> types = new TreeMap<>();
+        private final Map<String, String> encodings = new TreeMap<>();
         private final Map<String, Integer> windowBytes = new TreeMap<>();
 
         /** Set for a table with windowed keys, which may come from another application. */
@@ -279,7 +280,7 @@ final class SerdeCheck {
                     windowedKeys = new StoredSerde<>(keys, topic, hasHeaders);
                 }
                 if (keys != null && part.equals(HeldData.WHOLE) && !kind.isTopic()) {
-                    keySerializer = StoredSerde.formatOf(keys.serializer());
+                    keySerializer = StoredSerde.nameOf(keys.serializer());
                 }
                 // A windowed key is read in the store of its aggregation.
                 add(window == 0 ? keys : null, true, part, format.keyTopic(applicationId, topic, part));
@@ -297,6 +298,7 @@ final class SerdeCheck {
             if (serde != null) {
                 String field = isKey ? RecordedSerdes.keyField(kind, part) : RecordedSerdes.valueField(part);
                 types.put(field, StoredSerde.typeOf(serde));
+                encodings.put(field, StoredSerde.encodingOf(serde.serializer()));
                 sides.put(
                         field,
                         new Side<>(
@@ -451,7 +453,7 @@ final class SerdeCheck {
                     rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
                 }
             }
-            return new RecordedSerdes(types, keySerializer, windowBytes, hasHeaders, Optional.of(accepted));
+            return new RecordedSerdes(types, encodings, keySerializer, windowBytes, hasHeaders, Optional.of(accepted));
         }
 
         /** Changes come first, since only the first finding about a field is reported. */
@@ -460,12 +462,11 @@ final class SerdeCheck {
             boolean isEmpty = kind.pendingWork().isPresent() && !topic.isEmpty() && !found.hasRows;
             types.forEach((field, now) -> {
                 String before = old.type(field);
-                if (!isEmpty
-                        && !before.equals(now)
-                        && !TEXT_TYPES.containsAll(List.of(before, now))
-                        && !isAnyBytes(before)
-                        && !isAnyBytes(now)) {
-                    Side<?> side = requireNonNull(sides.get(field));
+                Side<?> side = requireNonNull(sides.get(field));
+                if (isEmpty || isAnyBytes(before) || isAnyBytes(now)) {
+                    return;
+                }
+                if (!before.equals(now) && !TEXT_TYPES.containsAll(List.of(before, now))) {
                     findings.add(new Finding(
                             side.kind(),
                             "",
@@ -473,6 +474,15 @@ final class SerdeCheck {
                                     + " and would be read as " + now
                                     + ". Keep the former serde, or convert them in a savepoint",
                             true));
+                } else if (!old.encodings().getOrDefault(field, "").equals(encodings.get(field))) {
+                    // No proof: earlier releases recorded no encoding, and many agree on ASCII.
+                    findings.add(new Finding(
+                            side.kind(),
+                            "",
+                            "its " + side.name()
+                                    + "s were written in another encoding, unless only the library was upgraded."
+                                    + " If their bytes differ, go back to the former encoding, or convert them in a savepoint",
+                            false));
                 }
             });
             findings.addAll(found.reads.findings().values());
