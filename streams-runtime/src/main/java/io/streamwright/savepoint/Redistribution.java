@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.change.deploy.ReplayPlacement;
+import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StoreRecord;
@@ -327,12 +328,14 @@ final class Redistribution {
                 closings.put(store, windows.emitted(partition).get(FormerProgress.CLOSED));
             }
         });
-        return MovedTimes.merge(
+        CommittedTime merged = MovedTimes.merge(
                 sources,
                 Maps.filterValues(closings, timeMs -> timeMs >= 0),
                 growth.used.keySet(),
                 Lists.transform(manifest.topics(Role.REPARTITION), SavedTopic::name),
                 maxLength);
+        FillPlan.keepCommonProgress(Lists.transform(sources, CommittedTime::saved), merged.saved());
+        return merged;
     }
 
     static CommittedTime timeOf(Map<String, SavedTopic> topics, String input, int partition) {

@@ -240,6 +240,15 @@ public final class FillPlan {
         return committed.get(SENT) >= fill.id();
     }
 
+    /** Corrects the merged metadata of tasks whose keys another one takes over: it has done its part only if all of them had. */
+    public static void keepCommonProgress(List<SavedTimes> sources, SavedTimes merged) {
+        if (sources.stream()
+                .anyMatch(
+                        source -> source.get(SENT) != merged.get(SENT) || source.get(OUTPUTS) != merged.get(OUTPUTS))) {
+            merged.remove(SENT);
+        }
+    }
+
     /** Returns the highest id of a fill that a task has worked on; negative if there is none. */
     public static long lastIdIn(SavedTimes committed) {
         return Math.max(committed.get(SENT), committed.get(RUNNING));
