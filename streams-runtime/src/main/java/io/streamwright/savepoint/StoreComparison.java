@@ -24,7 +24,10 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
         return Maps.filterValues(records, store -> store.isStore() && !store.isOrphaned());
     }
 
-    /** Returns the notes of the keys that differ in some partitions. After an interrupted command, all saved keys count as such. */
+    /**
+     * Returns the notes of the keys that differ in some partitions. All saved keys count as such after an interrupted command. So do all
+     * keys during a rebuild, when an output may never have got the rows that the store has.
+     */
     RecordFile differences(String name, List<Integer> partitions) {
         boolean isWhole = plan.inventory.mark().isEmpty();
         StoreRecord former =
@@ -33,15 +36,20 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
         Optional<SavedTopic> changelog = Optional.ofNullable(saved)
                 .map(any -> savepoint.manifest.changelogs().get(name));
         boolean hasSameTopic = former != null && saved != null && former.topic().equals(saved.topic());
+        boolean isRebuilt = plan.inventory
+                .deployment()
+                .fill()
+                .filter(running -> running.fill().cleared().contains(name))
+                .isPresent();
+        Side ofSaved = isWhole && !isRebuilt ? Side.SAVED : Side.DOUBTFUL;
+        Side ofFormer = isRebuilt ? Side.DOUBTFUL : Side.FORMER;
         var keys = new KeyDifference(scratch);
         for (int number : partitions) {
             changelog
                     .flatMap(topic -> topic.partition(number))
-                    .ifPresent(rows -> rows.file()
-                            .forEach(
-                                    savepoint.directory(), row -> keys.add(isWhole ? Side.SAVED : Side.DOUBTFUL, row)));
+                    .ifPresent(rows -> rows.file().forEach(savepoint.directory(), row -> keys.add(ofSaved, row)));
             if (former != null && former.hasOwnChangelog()) {
-                scan(new TopicPartition(former.topic(), number), 0, row -> keys.add(Side.FORMER, row));
+                scan(new TopicPartition(former.topic(), number), 0, row -> keys.add(ofFormer, row));
             } else if (former != null) {
                 addSourceRows(new TopicPartition(former.topic(), number), hasSameTopic, keys);
             }
