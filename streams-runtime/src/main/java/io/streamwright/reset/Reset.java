@@ -24,8 +24,11 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
+import io.streamwright.control.Fill;
+import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
+import io.streamwright.control.TableOutput;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -43,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -280,6 +284,9 @@ final class Reset {
                         output -> notes.add(
                                 "output " + output
                                         + " is not corrected: it keeps the rows that the remaining input does not give again, and may miss their deletions. Empty it, or use a new topic"));
+        if (options.internalTopics().isPresent()) {
+            notes.addAll(forgottenGaps(Sets.difference(own.names(), selected)));
+        }
         new StateDirectory(state)
                 .foreignEntries()
                 .forEach(entry -> notes.add(entry + " stays: the application did not create it"));
@@ -287,5 +294,25 @@ final class Reset {
             notes.add("no local state was found in " + state + ": state in another state.dir stays");
         }
         return notes;
+    }
+
+    /** The reset empties the deployment record, so the next start takes each changelog that stays for complete. */
+    private List<String> forgottenGaps(Set<String> staying) {
+        Deployment deployment = inventory.deployment();
+        Set<String> unfilled = deployment.fill().map(RecordedFill::incomplete).orElse(Set.of());
+        List<String> warnings = new ArrayList<>();
+        new TreeMap<>(deployment.stores()).forEach((name, store) -> {
+            if (store.isStore() && staying.contains(store.topic()) && (store.isOrphaned() || unfilled.contains(name))) {
+                warnings.add("WARNING: store " + name + " will count as complete, although "
+                        + (store.isOrphaned() ? "the application has run without it" : "its fill has not ended")
+                        + ". Before a start with that store, also reset " + store.topic() + " with --internal-topics");
+            }
+        });
+        unfilled.stream()
+                .flatMap(target -> Fill.outputsIn(target).stream())
+                .filter(deployment.outputNames()::contains)
+                .forEach(
+                        output -> warnings.add("WARNING: " + TableOutput.warning(output, "it was still being filled")));
+        return warnings;
     }
 }
