@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -201,7 +200,7 @@ final class OutputCheck {
     }
 
     private void compare(String name, OutputPath path, TableOutput former, TableOutput now) {
-        boolean losesFill = losesFill(name, path, former);
+        boolean losesFill = losesFill(name, path, former, now);
         if (!losesFill
                 && fill.id() == Fill.NONE.id()
                 && now.with(true, former.isOutdated()).equals(former)) {
@@ -257,38 +256,24 @@ final class OutputCheck {
     }
 
     /** Returns whether an unfinished fill owes rows to an output, directly or through a store, and the next one does not bring them. */
-    private boolean losesFill(String name, OutputPath path, TableOutput former) {
-        RecordedFill running = before.fill().orElse(null);
-        if (running == null || isFilled(path)) {
-            return false;
-        }
-        // The rows of a quiet store reach an output only as corrections.
-        Set<String> corrected = before.corrections().all().stream()
-                .filter(owed ->
-                        owed.kind() == Correction.Kind.UNSENT && owed.outputs().contains(name))
-                .map(Correction::store)
-                .collect(Collectors.toSet());
-        Set<String> owing = Sets.difference(
-                running.fill().targets(), Sets.difference(running.fill().quiet(), corrected));
-        Set<String> planned =
-                next.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets();
-        Set<String> upstream =
-                tablesBefore(path).flatMap(table -> table.store().stream()).collect(Collectors.toSet());
-        Predicate<String> isGivenUp = target -> Fill.outputsIn(target).contains(name)
-                ? planned.stream().noneMatch(other -> Fill.outputsIn(other).contains(name))
-                : (former.stores().contains(target) || reaches(before, target, name))
-                        && !(planned.contains(target) && (upstream.contains(target) || reaches(next, target, name)));
-        // The name of a stream does not have the topics that user code chooses.
-        boolean mayLoseStream = former.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED))
-                && Sets.difference(owing, planned).stream()
-                        .anyMatch(target -> !Fill.outputsIn(target).isEmpty());
-        return (mayLoseStream || owing.stream().anyMatch(isGivenUp))
-                && !new FillOffsets(facts.committed().get()).isFinished(running, facts.existing());
+    private boolean losesFill(String name, OutputPath path, TableOutput former, TableOutput now) {
+        return !isFilled(path)
+                && !targetsFor(name, now, next).containsAll(targetsFor(name, former, before))
+                && !new FillOffsets(facts.committed().get())
+                        .isFinished(before.fill().orElseThrow(), facts.existing());
     }
 
-    private static boolean reaches(Deployment deployment, String store, String output) {
-        StoreRecord recorded = deployment.stores().get(store);
-        return recorded != null && recorded.outputs().contains(output);
+    /** Returns the targets of a deployment's fill that reach an output. A stream's name lacks the topics that user code chooses. */
+    private static Set<String> targetsFor(String name, TableOutput output, Deployment deployment) {
+        boolean isRouted = output.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED));
+        return Sets.filter(
+                deployment.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets(), target -> {
+                    StoreRecord store = deployment.stores().get(target);
+                    return store == null
+                            ? isRouted || Fill.outputsIn(target).contains(name)
+                            : output.stores().contains(target)
+                                    || store.outputs().contains(name);
+                });
     }
 
     private boolean hasAnotherKeySerde(String store) {
