@@ -3,16 +3,13 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
-import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.change.deploy.DeploymentReport;
-import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
@@ -21,7 +18,6 @@ import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
-import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -39,82 +35,43 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Rescaling;
-import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.task.input.CommittedTime;
 import io.streamwright.testing.InMemorySink;
-import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer of a table's output ends with the table's rows, or the user is told. Two instances run; an order's value is its product. */
+/** A consumer of a table's output ends with the table's rows, or the user is told. */
 @Tag("slow")
-final class CorrectedOutputsTest {
-    private static final RestoreOptions OVERWRITE = RestoreOptions.defaults().overwriting();
-    private static final View ORDERS = (orders, others) -> to(orders);
-    private static final View MAPPED = (orders, others) -> to(orders.mapValues(product -> product));
-
-    @TempDir(factory = InMemoryTempDir.class)
-    Path directory;
-
-    private final Properties settings = new Properties();
-    private final List<String> warnings = new ArrayList<>();
-    private SimulatedApp app;
-    private int savepoints;
-    private long timestamp;
-
-    @BeforeEach
-    void createTopics() {
-        settings.put("dsl.store.suppliers.class", AppHarness.IN_MEMORY);
-        app = new SimulatedApp(build(ORDERS), settings, directory, LongRuns.seed(1));
-        app.addInstance();
-        List.of("orders", "others").forEach(topic -> app.createTopic(topic, 2));
-        app.createTopic("out", 1);
-    }
-
-    @AfterEach
-    void close() {
-        app.close();
-    }
-
+final class CorrectedOutputsTest extends OutputsFixture {
     @ParameterizedTest
     @ValueSource(strings = {"none", "all"})
     void rowInsertedAndDeletedSinceTheBackup_leavesTheOutput(String optimization) {
@@ -606,261 +563,6 @@ final class CorrectedOutputsTest {
     }
 
     @Test
-    void restartComesWhileTheRowsForAJoinsNewStoreAreInItsTopics_outputGetsADeletion() {
-        run(
-                (orders, others) -> to(orders.leftJoin(
-                        others, product -> "p" + product, (order, other) -> order, TableJoined.as("join"))),
-                "a=1");
-        View stored = (orders, others) -> to(orders.leftJoin(
-                others,
-                product -> "p" + product,
-                (order, other) -> order,
-                TableJoined.as("join"),
-                Materialized.as("joined")));
-        app.cluster().holdFetches(partition -> partition.topic().endsWith("-registration-topic"), 30_000);
-        deploy(build(stored));
-        write("orders", "a=");
-        app.runFor(25_000);
-        app.stop(false);
-
-        deploy(build(stored));
-        app.runFor(30_000);
-
-        assertThat(table()).isEmpty();
-        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
-    }
-
-    static Stream<Named<List<View>>> deploymentsThatGiveUpAFill() {
-        View none = (orders, others) -> {};
-        View stored = (orders, others) -> to(orders.mapValues(product -> product + 1, Materialized.as("view")));
-        View unstored = (orders, others) -> to(orders.mapValues(product -> product + 1));
-        View joined = (orders, others) -> to(orders.leftJoin(others, (order, other) -> order));
-        View joinedTwice = (orders, others) -> {
-            var updates = orders.leftJoin(others, (order, other) -> order).toStream();
-            updates.to("out");
-            updates.to("copy");
-        };
-        return Stream.of(
-                Named.of(
-                        "a join with a new output gains a store",
-                        List.of(
-                                (orders, others) -> counted(orders.leftJoin(others, (order, other) -> order)),
-                                (orders, others) -> to(counted(orders.leftJoin(others, (order, other) -> order))),
-                                (orders, others) -> to(counted(
-                                        orders.leftJoin(others, (order, other) -> order, Materialized.as("joined")))))),
-                Named.of(
-                        "a store before a stream is removed",
-                        List.of(
-                                none,
-                                (orders, others) -> to(throughAStream(
-                                        orders.mapValues(product -> product + 1, Materialized.as("view")))),
-                                (orders, others) -> to(throughAStream(orders.mapValues(product -> product + 1))))),
-                Named.of("a new output loses its store", List.of(none, stored, unstored)),
-                Named.of("a changed output loses its store", List.of(ORDERS, stored, unstored)),
-                Named.of("a new join loses another output", List.of(none, joinedTwice, joined)));
-    }
-
-    private static KTable<String, Long> counted(KTable<String, Long> table) {
-        table.groupBy((order, product) -> KeyValue.pair("all", product)).count(Materialized.as("all"));
-        return table;
-    }
-
-    private static KTable<String, Long> throughAStream(KTable<String, Long> table) {
-        return table.toStream().toTable(Materialized.as("copied"));
-    }
-
-    private void stopBeforeFill(Topology topology) {
-        app.cluster().holdFetches(partition -> partition.topic().equals("app-orders-changelog"), 10_000);
-        app.deploy(topology);
-        app.runFor(1_000);
-        app.stop(true);
-    }
-
-    @Test
-    void sourceLosesItsStoreBeforeTheFillOfAView_warnsOfTheViewAndItsOutput() {
-        run((orders, others) -> {}, "o1=1");
-        stopBeforeFill(build((orders, others) -> to(orders.filter((order, product) -> true, Materialized.as("view")))));
-        var builder = new StreamsBuilder();
-        to(builder.<String, Long>table("orders").filter((order, product) -> true, Materialized.as("view")));
-        builder.table("others", Materialized.as("others"));
-
-        assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(builder.build(settings))))
-                .anyMatch(line -> line.contains("store view is not filled"))
-                .anyMatch(line -> line.contains("output out is not corrected"));
-    }
-
-    @Test
-    void viewBecomesTheTableOfAStreamBeforeItsFill_warns() {
-        run((orders, others) -> {}, "o1=1");
-        stopBeforeFill(build((orders, others) -> orders.filter((order, product) -> true, Materialized.as("view"))));
-
-        assertThat(Warnings.of(
-                        DeploymentReport.class,
-                        () -> app.deploy(
-                                build((orders, others) -> orders.toStream().toTable(Materialized.as("view"))))))
-                .anyMatch(line -> line.contains("store view is not filled"));
-    }
-
-    @Test
-    void joinLosesItsOnlyNamedOutputBeforeItsFill_warnsOfTheChosenTopics() {
-        app.createTopic("copy", 1);
-        Function<Boolean, View> version = hasCopy -> (orders, others) -> {
-            KStream<String, Long> updates =
-                    orders.leftJoin(others, (order, other) -> order).toStream();
-            updates.to((order, product, context) -> "out");
-            if (hasCopy) {
-                updates.to("copy");
-            }
-        };
-        run((orders, others) -> {}, "o1=1");
-        stopBeforeFill(build(version.apply(true)));
-
-        run(version.apply(false));
-
-        assertThat(warnings).anyMatch(line -> line.contains("the fill of an earlier deployment has not ended"));
-    }
-
-    @Test
-    void restoreComesBeforeTheFillOfAJoinsNewOutput_warns() {
-        run((orders, others) -> counted(orders.leftJoin(others, (order, other) -> order)), "o1=1");
-        Savepoint backup = save();
-        stopBeforeFill(build((orders, others) -> to(counted(orders.leftJoin(others, (order, other) -> order)))));
-
-        restore(backup);
-
-        assertThat(warnings).anyMatch(line -> line.matches(".*output out .* it was still being filled.*"));
-    }
-
-    @Test
-    void restartComesBeforeTheFillOfAJoinThatFeedsACount_outputOfTheCountGetsNoWarning() {
-        app.createTopic("copy", 1);
-        View joined = (orders, others) -> {
-            KStream<String, Long> updates =
-                    orders.leftJoin(others, (order, other) -> order).toStream();
-            updates.to("copy");
-            to(updates.groupByKey().count(Materialized.as("updates")));
-        };
-        run((orders, others) -> {}, "o1=1");
-        stopBeforeFill(build(joined));
-
-        run(joined);
-
-        assertExactly("{o1=1}");
-    }
-
-    @ParameterizedTest
-    @MethodSource("deploymentsThatGiveUpAFill")
-    void nextDeploymentGivesUpAFill_warns(List<View> versions) {
-        app.createTopic("copy", 1);
-        run(versions.get(0), "o1=1");
-        stopBeforeFill(build(versions.get(1)));
-
-        run(versions.get(2));
-
-        assertThat(warnings)
-                .anyMatch(line -> line.matches(".*output out .* the fill of an earlier deployment has not ended.*"));
-    }
-
-    @Test
-    void fillGainsAnOutputWhenATaskWithoutRecordsHasDoneItsPart_ends() {
-        app.createTopic("joined", 1);
-        View counts = counts("counts", "p");
-        run(counts, "o1=1");
-        run((orders, others) -> {}, "o2=1");
-        var withoutRecords = new TopicPartition("app-counts-repartition", 1);
-        app.cluster().holdFetches(new TopicPartition("app-counts-changelog", 0)::equals, 10_000);
-        app.deploy(build(counts));
-        app.runUntil(
-                "the task has done its part",
-                () -> Stream.ofNullable(app.committedOffsets().get(withoutRecords))
-                        .anyMatch(offset -> FillPlan.lastIdIn(
-                                        CommittedTime.decode(offset.metadata()).saved())
-                                > 0));
-        app.runFor(1_000);
-        app.stop(true);
-
-        deploy(build((orders, others) -> {
-            counts.add(orders, others);
-            orders.join(orders, Long::sum).toStream().to("joined");
-        }));
-        app.runFor(30_000);
-
-        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
-        assertThat(table()).hasToString("{p1=2}");
-        assertThat(app.read("joined")).extracting(TestRecord::key).containsOnly("o1", "o2");
-    }
-
-    @Test
-    void idleTaskLosesTheOffsetOfOneInputDuringAFill_fillEnds() {
-        app.createTopic("clicks", 2);
-        Function<View, Topology> withClicks = view -> {
-            var builder = new StreamsBuilder();
-            KTable<String, Long> orders = builder.table("orders", Materialized.as("orders"));
-            builder.<String, Long>stream("clicks").join(orders, Long::sum);
-            view.add(orders, orders);
-            return builder.build(settings);
-        };
-        write("orders", "o1=1", "o2=1", "o3=1", "o4=1");
-        run(withClicks.apply((orders, others) -> {}));
-        Topology filled = withClicks.apply(
-                (orders, others) -> to(orders.filter((order, product) -> true, Materialized.as("view"))));
-        app.cluster().holdFetches(new TopicPartition("app-orders-changelog", 0)::equals, 10_000);
-        app.deploy(filled);
-        app.runUntil("one task has done its part", () -> !table().isEmpty());
-        app.runFor(1_000);
-        app.stop(true);
-        app.cluster().topics().delete("clicks");
-        app.createTopic("clicks", 2);
-
-        deploy(filled);
-        app.runFor(30_000);
-
-        assertThat(SimulatedImage.of(app.cluster(), "app").deployment().fill()).isEmpty();
-        assertExactly("{o1=1, o2=1, o3=1, o4=1}");
-    }
-
-    @Test
-    void joinGainsAStoreWhileAStreamWaitsForAnotherFill_bothFillsEnd() {
-        run(
-                (orders, others) -> to(orders.leftJoin(
-                        others, product -> "p" + product, (order, other) -> order, TableJoined.as("join"))),
-                "a=1");
-
-        deploy(build((orders, others) -> {
-            to(orders.leftJoin(
-                    others,
-                    product -> "p" + product,
-                    (order, other) -> order,
-                    TableJoined.as("join"),
-                    Materialized.as("joined")));
-            others.toStream().join(orders.groupBy(KeyValue::pair).count(Materialized.as("counts")), Long::sum);
-        }));
-        write("orders", "a=2");
-        app.runFor(30_000);
-
-        assertExactly("{a=2}");
-    }
-
-    @Test
-    void sameCodeStartsDuringTheFillOfAReturnedOutput_keepsTheCorrections() {
-        View joined = (orders, others) -> to(orders.leftJoin(orders.mapValues(product -> product), Long::sum));
-        run(joined, "a=1");
-        run((orders, others) -> orders.toStream().foreach((order, product) -> {}), "a=2");
-        Supplier<Deployment> recorded =
-                () -> SimulatedImage.of(app.cluster(), "app").deployment();
-        app.deploy(build(joined));
-        app.interruptWhen(() -> recorded.get().fill().isPresent() || app.elapsedMs() > 60_000);
-        app.stop(true);
-        Entry.Corrections first = recorded.get().corrections();
-        assertThat(first.all()).isNotEmpty();
-
-        app.deploy(build(joined));
-
-        app.interruptWhen(() -> !recorded.get().corrections().equals(first) || app.elapsedMs() > 60_000);
-        assertThat(recorded.get().corrections()).isEqualTo(Entry.Corrections.NONE);
-    }
-
-    @Test
     void fillOfAnotherStoreFollowsTheWarning_givenUpOutputKeepsItsRows() {
         giveUpOutputWhileCorrectionsAreOwed();
 
@@ -1007,93 +709,5 @@ final class CorrectedOutputsTest {
                             Maps.transformValues(recorded.stores(), description::apply),
                             Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
         }
-    }
-
-    private Savepoint save() {
-        return app.savepoints().create(directory.resolve("savepoint-" + savepoints++));
-    }
-
-    private void restore(Savepoint savepoint) {
-        note(app.savepoints().restore(savepoint, OVERWRITE));
-    }
-
-    private void note(List<String> lines) {
-        lines.stream()
-                .filter(line -> line.matches(".*output \\S+ (is not|keeps) .*"))
-                .forEach(warnings::add);
-    }
-
-    private void run(View view, String... orders) {
-        write("orders", orders);
-        run(build(view));
-    }
-
-    private void run(Topology topology) {
-        deploy(topology);
-        app.runUntil("the outputs are corrected", this::isCorrected);
-        app.runUntilQuiet(1_000);
-        app.stop(false);
-    }
-
-    private void interrupt(View view, BooleanSupplier moment) {
-        deploy(build(view));
-        app.runUntil("the moment of the crash", moment);
-        app.stop(true);
-    }
-
-    private void deploy(Topology topology) {
-        note(Warnings.of(DeploymentReport.class, () -> app.deploy(topology)));
-        app.runUntil(
-                "all tasks are assigned",
-                () -> app.instances().stream()
-                                .mapToInt(instance ->
-                                        instance.hasStarted() ? instance.tasks().size() : 0)
-                                .sum()
-                        == app.tasks().size());
-    }
-
-    private boolean isCorrected() {
-        return SimulatedImage.of(app.cluster(), "app")
-                .deployment()
-                .corrections()
-                .isEmpty();
-    }
-
-    private void write(String topic, String... rows) {
-        app.write(Arrays.stream(rows)
-                .map(Splitter.on('=')::splitToList)
-                .map(row -> new ProducerRecord<>(topic, null, timestamp++, row.get(0), Longs.tryParse(row.get(1))))
-                .toList());
-    }
-
-    private void assertExactly(String rows) {
-        assertThat(table()).hasToString(rows);
-        assertThat(warnings).isEmpty();
-    }
-
-    private Map<String, Long> table() {
-        Map<String, Long> rows = new TreeMap<>();
-        app.read("out").forEach(record -> rows.compute(record.key(), (key, former) -> record.value()));
-        return rows;
-    }
-
-    private Topology build(View view) {
-        var builder = new StreamsBuilder();
-        view.add(
-                builder.table("orders", Materialized.as("orders")), builder.table("others", Materialized.as("others")));
-        return builder.build(settings);
-    }
-
-    private static View counts(String store, String prefix) {
-        return (orders, others) -> to(orders.groupBy((order, product) -> KeyValue.pair(prefix + product, product))
-                .count(Materialized.as(store)));
-    }
-
-    private static void to(KTable<String, Long> table) {
-        table.toStream().to("out");
-    }
-
-    private interface View {
-        void add(KTable<String, Long> orders, KTable<String, Long> others);
     }
 }
