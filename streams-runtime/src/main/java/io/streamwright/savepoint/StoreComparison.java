@@ -7,6 +7,7 @@ import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.KeyDifference.Side;
+import io.streamwright.task.graph.SkippedOffsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -51,7 +53,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
             if (former != null && former.hasOwnChangelog()) {
                 scan(new TopicPartition(former.topic(), number), 0, row -> keys.add(ofFormer, row));
             } else if (former != null) {
-                addSourceRows(new TopicPartition(former.topic(), number), hasSameTopic, keys);
+                addSourceRows(name, new TopicPartition(former.topic(), number), hasSameTopic, keys);
             }
             if (saved != null && !saved.hasOwnChangelog() && !hasSameTopic) {
                 scan(new TopicPartition(saved.topic(), number), 0, row -> keys.add(Side.DOUBTFUL, row));
@@ -60,21 +62,36 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
         return keys.finish();
     }
 
-    /** A table that is restored from its source differs by the records between both offsets. Compaction can have moved their keys to the end. */
-    private void addSourceRows(TopicPartition source, boolean isSaved, KeyDifference keys) {
-        long formerOffset = plan.inventory
-                .offsets()
-                .getOrDefault(source, new OffsetAndMetadata(Long.MAX_VALUE))
-                .offset();
-        long savedOffset = isSaved ? plan.inputOffsets.getOrDefault(source, 0L) : 0;
-        if (formerOffset != savedOffset) {
-            scan(source, Math.min(formerOffset, savedOffset), row -> {
+    /**
+     * A table that is restored from its source differs by the records between both offsets, and by those that only one side has skipped.
+     * Compaction can have moved their keys to the end.
+     */
+    private void addSourceRows(String store, TopicPartition source, boolean isSaved, KeyDifference keys) {
+        OffsetAndMetadata former = plan.inventory.offsets().getOrDefault(source, new OffsetAndMetadata(Long.MAX_VALUE));
+        OffsetAndMetadata saved = isSaved ? restoredOffset(source) : new OffsetAndMetadata(0);
+        long fromOffset = SkippedOffsets.commonBelow(former, saved, store, source);
+        if (fromOffset < Math.max(former.offset(), saved.offset())) {
+            LongPredicate wasSkipped = SkippedOffsets.skippedAt(former, store, source);
+            scan(source, fromOffset, row -> {
                 keys.add(Side.DOUBTFUL, row);
-                if (row.offset() < formerOffset && plan.inventory.offsets().containsKey(source)) {
+                if (row.offset() < former.offset()
+                        && plan.inventory.offsets().containsKey(source)
+                        && !wasSkipped.test(row.offset())) {
                     keys.add(Side.FORMER, row);
                 }
             });
         }
+    }
+
+    private OffsetAndMetadata restoredOffset(TopicPartition input) {
+        return new OffsetAndMetadata(
+                plan.inputOffsets.getOrDefault(input, 0L),
+                savepoint.manifest.topics(SavedTopic.Role.INPUT).stream()
+                        .filter(topic -> topic.name().equals(input.topic()))
+                        .flatMap(topic -> topic.partition(input.partition()).stream())
+                        .map(saved -> saved.committed().metadata())
+                        .findAny()
+                        .orElse(""));
     }
 
     /**

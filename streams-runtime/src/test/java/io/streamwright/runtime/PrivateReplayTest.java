@@ -446,6 +446,27 @@ final class PrivateReplayTest {
     }
 
     @Test
+    void tableIsRestoredFromItsTopic_outputFollowsTheReplayItsUndoingAndItsReturn() throws InterruptedException {
+        settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
+        builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"))
+                .toStream()
+                .to("out");
+        harness.write("rows", "ann", "good", "bob", "bad");
+        run();
+        Savepoints tool = Savepoints.of(settings);
+        Savepoint before = tool.create(directory.resolve("before"));
+        fixAndReplay();
+        assertThat(run()).containsOnlyKeys("ann", "bob");
+        Savepoint after = tool.create(directory.resolve("after"));
+
+        tool.restore(before, RestoreOptions.defaults().overwriting());
+        assertThat(run()).containsOnlyKeys("ann");
+
+        tool.restore(after, RestoreOptions.defaults().overwriting());
+        assertThat(run()).containsOnlyKeys("ann", "bob");
+    }
+
+    @Test
     void tableHasRowsThatItsTopicHasDeleted_replayCostsNoDiskThem() throws InterruptedException {
         settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
         builder.<String, String>stream("in")

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -64,8 +65,22 @@ public final class SkippedOffsets {
 
     /** Returns a test for the offsets that a store had skipped at a commit. */
     public static LongPredicate skippedAt(OffsetAndMetadata committed, String store, TopicPartition partition) {
-        return read(CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset())
-                ::wasSkipped;
+        return read(committed, store, partition)::wasSkipped;
+    }
+
+    /** Returns an offset below which a store had the same records at two commits. A replay adds one below the committed offset. */
+    public static long commonBelow(
+            OffsetAndMetadata one, OffsetAndMetadata other, String store, TopicPartition partition) {
+        return Sets.symmetricDifference(
+                        read(one, store, partition).runs.entrySet(),
+                        read(other, store, partition).runs.entrySet())
+                .stream()
+                .mapToLong(Map.Entry::getKey)
+                .reduce(Math.min(one.offset(), other.offset()), Math::min);
+    }
+
+    private static SkippedOffsets read(OffsetAndMetadata committed, String store, TopicPartition partition) {
+        return read(CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset());
     }
 
     void write(SavedTimes saved, String store, TopicPartition partition, long offset) {
