@@ -257,8 +257,12 @@ final class OutputCheck {
 
     /** Returns whether an unfinished fill owes rows to an output, directly or through a store, and the next one does not bring them. */
     private boolean losesFill(String name, OutputPath path, TableOutput former, TableOutput now) {
+        // The rows of a quiet store reach an output only as corrections.
+        Set<String> quiet = before.corrections().outputs().contains(name)
+                ? Set.of()
+                : before.fill().map(RecordedFill::fill).orElse(Fill.NONE).quiet();
         return !isFilled(path)
-                && !targetsFor(name, now, next).containsAll(targetsFor(name, former, before))
+                && !targetsFor(name, now, next).containsAll(Sets.difference(targetsFor(name, former, before), quiet))
                 && !new FillOffsets(facts.committed().get())
                         .isFinished(before.fill().orElseThrow(), facts.existing());
     }
