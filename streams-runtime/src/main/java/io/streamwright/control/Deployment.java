@@ -142,6 +142,10 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return with(List.of(new Entry.Topics(topics), new Entry.Mark(mark)));
     }
 
+    public Deployment unmarked() {
+        return with(List.of(new Entry.Removal(Keys.MARK)));
+    }
+
     /** Returns a copy that makes the commands of release 43e9629b ask first, since their ledger lacks a rewind. */
     public Deployment rewound() {
         return with(List.of(new Entry.FormerLedger(Optional.empty())));

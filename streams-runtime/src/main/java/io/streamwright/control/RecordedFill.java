@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>The progress of its tasks holds only for the topology and offsets with which it began. If those change, which takes a stop
  * of all instances, the next start replaces it by one that starts over.
  *
- * @param topology the mark by which the group admits instances; empty if the fill comes from a savepoint
+ * @param topology the mark by which the group admits instances; empty after a restore or a partial reset
  * @param inputs the partition counts of the topics whose tasks take part. The entry has them as a store does, so that a restore renames them
  * @param toolOffsets the offsets without metadata when it began. A tool that sets offsets erases a task's progress
  * @param earlier the targets of earlier fills, whose rows may still be in topics
@@ -62,6 +62,11 @@ public record RecordedFill(
                 toolOffsets,
                 ImmutableSortedSet.copyOf(earlierTargets),
                 ImmutableSortedSet.copyOf(racingTargets));
+    }
+
+    /** Returns a copy that no topology can continue, so that it starts over unless it has ended. */
+    public RecordedFill withoutProgress() {
+        return new RecordedFill(fill, "", inputs, toolOffsets, earlier, racing);
     }
 
     /** Returns the targets that may still lack rows. */

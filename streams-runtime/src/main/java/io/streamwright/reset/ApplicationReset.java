@@ -65,8 +65,7 @@ public final class ApplicationReset {
     }
 
     /**
-     * Returns a copy that deletes only these internal topics, and the descriptions of the application's deployed
-     * stores.
+     * Returns a copy that deletes only these internal topics. The next start takes their stores for new, and checks the others as usual.
      */
     public ApplicationReset deletingOnly(Set<String> topics) {
         return new ApplicationReset(settings, options.deletingOnly(topics));

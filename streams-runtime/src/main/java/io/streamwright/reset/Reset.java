@@ -18,17 +18,17 @@ import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.command.TopicTrial;
+import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.replay.ReplayQueue;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
-import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.TableOutput;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -46,7 +46,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -175,9 +174,31 @@ final class Reset {
                     writer,
                     membership,
                     rewind,
-                    Deployment.EMPTY,
+                    options.internalTopics().map(this::recordWithout).orElse(Deployment.EMPTY),
                     Maps.transformValues(offsets, OffsetAndMetadata::new));
         }
+    }
+
+    /** Returns the record after a partial reset. The next start checks the stores that stay as before, and takes the others for new. */
+    private Deployment recordWithout(Set<String> topics) {
+        Deployment before = inventory.deployment();
+        long nowMs = Clock.system().nowMs();
+        Map<String, StoreRecord> staying = Maps.filterEntries(
+                before.stores(),
+                entry -> topics.stream()
+                        .noneMatch(topic -> topic.equals(entry.getValue().topic())
+                                || StoreRecord.nameOfTopic(application.id(), topic)
+                                        .equals(entry.getKey())));
+        Deployment next = before.withStores(
+                        Maps.transformValues(staying, store -> FormerInputs.keptByReset(store, nowMs)))
+                .withIdsFor(topics, Set.of())
+                .withCorrections(Entry.Corrections.NONE)
+                .withOutdatedOutputs(before.outputNames())
+                .unmarked();
+        return next.fill()
+                .map(RecordedFill::withoutProgress)
+                .map(next::withFill)
+                .orElse(next);
     }
 
     private void withdrawQueuedReplays(TransactionalWriter writer) {
@@ -284,9 +305,6 @@ final class Reset {
                         output -> notes.add(
                                 "output " + output
                                         + " is not corrected: it keeps the rows that the remaining input does not give again, and may miss their deletions. Empty it, or use a new topic"));
-        if (options.internalTopics().isPresent()) {
-            notes.addAll(forgottenGaps(Sets.difference(own.names(), selected)));
-        }
         new StateDirectory(state)
                 .foreignEntries()
                 .forEach(entry -> notes.add(entry + " stays: the application did not create it"));
@@ -294,25 +312,5 @@ final class Reset {
             notes.add("no local state was found in " + state + ": state in another state.dir stays");
         }
         return notes;
-    }
-
-    /** The reset empties the deployment record, so the next start takes each changelog that stays for complete. */
-    private List<String> forgottenGaps(Set<String> staying) {
-        Deployment deployment = inventory.deployment();
-        Set<String> unfilled = deployment.fill().map(RecordedFill::incomplete).orElse(Set.of());
-        List<String> warnings = new ArrayList<>();
-        new TreeMap<>(deployment.stores()).forEach((name, store) -> {
-            if (store.isStore() && staying.contains(store.topic()) && (store.isOrphaned() || unfilled.contains(name))) {
-                warnings.add("WARNING: store " + name + " will count as complete, although "
-                        + (store.isOrphaned() ? "the application has run without it" : "its fill has not ended")
-                        + ". Before a start with that store, also reset " + store.topic() + " with --internal-topics");
-            }
-        });
-        unfilled.stream()
-                .flatMap(target -> Fill.outputsIn(target).stream())
-                .filter(deployment.outputNames()::contains)
-                .forEach(
-                        output -> warnings.add("WARNING: " + TableOutput.warning(output, "it was still being filled")));
-        return warnings;
     }
 }

@@ -11,6 +11,8 @@ import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.LongRuns;
@@ -21,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -59,6 +62,11 @@ abstract class OutputsFixture {
 
     Savepoint save() {
         return app.savepoints().create(directory.resolve("savepoint-" + savepoints++));
+    }
+
+    void resetOnly(String topic) {
+        ApplicationReset reset = ApplicationReset.of(app.settingsOfTools()).deletingOnly(Set.of(topic));
+        DisturbedReset.run(reset, app.settingsOfTools(), app.logOfTools(), false);
     }
 
     void restore(Savepoint savepoint) {

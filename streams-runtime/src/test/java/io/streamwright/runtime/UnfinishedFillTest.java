@@ -14,15 +14,12 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TableJoined;
-import io.streamwright.reset.ApplicationReset;
-import io.streamwright.reset.DisturbedReset;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever interrupts a fill, its stores and outputs get their rows, or the user is told. */
 @Tag("slow")
@@ -314,48 +312,41 @@ final class UnfinishedFillTest extends OutputsFixture {
         assertExactly("{o1=1, o2=1}");
     }
 
-    @Test
-    void partialResetKeepsAStoreWhoseFillHasNotEnded_warnsAndTheRemedyWorks() {
-        run((orders, others) -> {}, "o1=1", "o2=1", "o3=1", "o4=1");
-        stopWhenOneTaskHasFilled(build(STORED));
+    @ParameterizedTest
+    @ValueSource(strings = {"app-unused-changelog", "app-view-changelog"})
+    void partialResetComesWhenOneTaskHasDoneItsPart_fillStartsOver(String topic) {
+        View unused = (orders, others) -> others.filter((order, product) -> true, Materialized.as("unused"));
+        View both = (orders, others) -> List.of(unused, STORED).forEach(view -> view.add(orders, others));
+        run(unused, "o1=1", "o2=1", "o3=1", "o4=1");
+        stopWhenOneTaskHasFilled(build(both));
 
-        assertThat(warningsOfReset("app-others-changelog"))
-                .singleElement()
-                .asString()
-                .contains("store view", "its fill has not ended", "app-view-changelog");
+        resetOnly(topic);
+        run(both);
 
-        assertThat(warningsOfReset("app-view-changelog")).noneMatch(line -> line.contains("store view"));
-        run(STORED);
         assertThat(table()).hasToString("{o1=1, o2=1, o3=1, o4=1}");
     }
 
     @Test
-    void partialResetKeepsARemovedStore_warns() {
-        run(STORED, "o1=1");
-        run((orders, others) -> {}, "o1=2");
+    void partialResetComesBeforeTheFillOfAJoinsNewOutput_outputGetsAllRows() {
+        View joined = (orders, others) -> to(orders.leftJoin(others, (order, other) -> order));
+        run((orders, others) -> {}, "o1=1");
+        stopBeforeFill(build(joined));
 
-        assertThat(warningsOfReset("app-others-changelog"))
-                .singleElement()
-                .asString()
-                .contains("store view", "has run without it");
+        resetOnly("app-others-changelog");
+        run(joined);
+
+        assertThat(table()).hasToString("{o1=1}");
     }
 
     @Test
-    void partialResetComesBeforeTheFillOfAJoinsNewOutput_warns() {
-        run((orders, others) -> {}, "o1=1");
-        stopBeforeFill(build((orders, others) -> to(orders.leftJoin(others, (order, other) -> order))));
+    void newStoreOfAFilterIsRemovedBeforeItsFill_noWarning() {
+        View filtered = (orders, others) -> to(orders.filter((order, product) -> true));
+        run(filtered, "o1=1");
+        stopBeforeFill(build(STORED));
 
-        assertThat(warningsOfReset("app-others-changelog"))
-                .singleElement()
-                .asString()
-                .contains("output out", "it was still being filled");
-    }
+        run(filtered);
 
-    private List<String> warningsOfReset(String topic) {
-        ApplicationReset reset = ApplicationReset.of(app.settingsOfTools()).deletingOnly(Set.of(topic));
-        return DisturbedReset.run(reset, app.settingsOfTools(), app.logOfTools(), false).notes().stream()
-                .filter(note -> note.startsWith("WARNING"))
-                .toList();
+        assertExactly("{o1=1}");
     }
 
     private void stopWhenOneTaskHasFilled(Topology topology) {

@@ -518,7 +518,7 @@ public final class DeploymentCheck {
         if (missingChangelogs.contains(now.topic()) || !compatibility.mayHaveRows(now)) {
             return next;
         }
-        // A partial reset removes the descriptions, and a savepoint of Kafka Streams has none.
+        // An earlier release's partial reset has removed the descriptions, and a savepoint of Kafka Streams has none.
         if (!image.events().lastRewindId().isEmpty()) {
             return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
         }

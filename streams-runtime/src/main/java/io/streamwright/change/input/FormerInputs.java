@@ -78,6 +78,14 @@ public final class FormerInputs {
         return noting(saved, Sets.intersection(neededBy(saved, saved), replacedInputs), nowMs);
     }
 
+    /** Returns the record of a store that a reset has kept, while its offsets or the stores before it may have changed. */
+    public static StoreRecord keptByReset(StoreRecord store, long nowMs) {
+        boolean hasOwnRows = store.hasOwnChangelog()
+                ? !store.holdsEdits()
+                : store.isStore() && store.topic().isEmpty();
+        return hasOwnRows ? noting(store, Set.of("input from before a reset"), nowMs) : store;
+    }
+
     /** Returns the record of a store whose inputs are not all on record, for a reason that names their origin. */
     public static StoreRecord untraced(StoreRecord store, String origin, long nowMs) {
         return store.noted(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
