@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a reset of some internal topics, the other stores are checked as before. */
 @Tag("slow")
@@ -58,8 +63,14 @@ final class PartialResetTest extends OutputsFixture {
         assertThat(warnings).anyMatch(line -> line.contains("output out is not filled"));
     }
 
-    @Test
-    void sameCodeStartsAfterTheResetOfADerivedStore_hasItsRowsAgain() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sameCodeStartsAfterTheResetOfADerivedStore_hasItsRowsAgain(boolean canDeleteTopics) {
+        app.wrapTools(log -> Proxies.mapping(
+                LogClient.class,
+                log,
+                "topics",
+                (LogTopics topics) -> Proxies.mapping(LogTopics.class, topics, "canDelete", any -> canDeleteTopics)));
         View counts = counts("counts", "p");
         run(counts, "o1=1", "o2=1");
 

@@ -187,9 +187,11 @@ record FillCheck(
         return new StoreChanges(before, now, added, doubtful, consumed, existing, missingChangelogs);
     }
 
-    /** Returns those of some internal topics that have had a record. */
+    /** Returns those of some internal topics that have records. A reset empties the topics that it cannot delete. */
     Set<String> written(List<String> names) {
-        return Maps.filterValues(endsOf(names), end -> end > 0).keySet().stream()
+        Map<TopicPartition, Long> ends = Maps.filterValues(endsOf(names), end -> end > 0);
+        Map<TopicPartition, Long> starts = ends.isEmpty() ? Map.of() : topics.startOffsets(ends.keySet());
+        return Maps.difference(starts, ends).entriesDiffering().keySet().stream()
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
     }
