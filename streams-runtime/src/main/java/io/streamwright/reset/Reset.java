@@ -23,7 +23,9 @@ import io.streamwright.change.replay.ReplayQueue;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.EditMarks;
 import io.streamwright.control.Entry;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RepairMark;
@@ -183,12 +185,12 @@ final class Reset {
     private Deployment recordWithout(Set<String> topics) {
         Deployment before = inventory.deployment();
         long nowMs = Clock.system().nowMs();
-        Map<String, StoreRecord> staying = Maps.filterEntries(
-                before.stores(),
-                entry -> topics.stream()
-                        .noneMatch(topic -> topic.equals(entry.getValue().topic())
-                                || StoreRecord.nameOfTopic(application.id(), topic)
-                                        .equals(entry.getKey())));
+        Map<String, StoreRecord> staying =
+                new HashMap<>(Maps.filterValues(before.stores(), store -> !topics.contains(store.topic())));
+        topics.forEach(topic -> staying.remove(StoreRecord.nameOfTopic(application.id(), topic)));
+        if (application.readImage().role() == DeploymentImage.Role.SHADOW) {
+            staying.remove(EditMarks.NAME); // a switch would take them for proof that the edits are still there
+        }
         Deployment next = before.withStores(
                         Maps.transformValues(staying, store -> FormerInputs.keptByReset(store, nowMs)))
                 .withIdsFor(topics, Set.of())

@@ -49,7 +49,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                 check,
                 Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
                 "the shadow may lack earlier records in ",
-                ": these began empty after their input did, or a deployment has warned about them. Give them the names that they have in the original and restore a new savepoint, or reset the shadow to the beginning of its inputs");
+                ": these began empty after their input did, or a deployment has warned about them. Give them the names that they have in the original and restore a new savepoint, or reset the whole shadow to the beginning of its inputs");
         ask(
                 check,
                 EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),

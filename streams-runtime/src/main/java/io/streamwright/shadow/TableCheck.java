@@ -93,7 +93,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 ask(
                         output,
                         gap.get()
-                                + ". Reset the shadow to the beginning of its inputs, or write the table to a new topic");
+                                + ". Reset the whole shadow to the beginning of its inputs, or write the table to a new topic");
             } else if (canTell && records <= left && obstacle.isEmpty()) {
                 left -= records;
                 TableCorrection.Differences rows = comparison.count();

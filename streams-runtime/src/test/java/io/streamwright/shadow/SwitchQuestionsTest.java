@@ -312,6 +312,34 @@ final class SwitchQuestionsTest extends SwitchFixture {
     @Test
     void originalHasErasedAKey_asks() {
         startOriginal(sums(in -> in), 111);
+        eraseInOriginal();
+        startShadow(sums(in -> in));
+
+        assertAsks("partial-state", "erasures");
+    }
+
+    @Test
+    void partialResetOfTheShadowUndoesAnErasure_asks() {
+        Consumer<StreamsBuilder> code = pairs(in -> in);
+        startOriginal(code, 111);
+        eraseInOriginal();
+        restore(save("later"));
+        startShadow(code);
+        shadow.stop(false);
+
+        DisturbedReset.run(
+                ApplicationReset.of(shadow.settingsOfTools())
+                        .readingAllInputs(StartingPoint.earliest())
+                        .deletingOnly(Set.of("next-held-changelog")),
+                shadow.settingsOfTools(),
+                shadow.logOfTools(),
+                false);
+        startShadow(code);
+
+        assertAsks("partial-state", "erasures");
+    }
+
+    private void eraseInOriginal() {
         original.stop(false);
         try (SavepointEdit edit =
                 original.savepoints().create(directory.resolve("saved")).edit(directory.resolve("edited"))) {
@@ -319,10 +347,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
             original.savepoints()
                     .restore(edit.commit(), RestoreOptions.defaults().overwriting());
         }
-        original.deploy(build(sums(in -> in)));
-        startShadow(sums(in -> in));
-
-        assertAsks("partial-state", "erasures");
+        original.deploy(original.blueprint());
     }
 
     @Test
