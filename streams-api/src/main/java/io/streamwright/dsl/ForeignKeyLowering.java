@@ -114,7 +114,7 @@ final class ForeignKeyLowering {
                 StoredSupplier.of(KeepSubscription.<Object>in(names.store(), serdes), subscriptions),
                 List.of(node.names().registration().source()));
         graph.addProcessor(
-                names.one(), RespondToSubscription.<Object, Object, Object>from(right, serdes), List.of(names.keep()));
+                names.one(), RespondToSubscription.<Object, Object, Object>from(right, rule), List.of(names.keep()));
         graph.connect(names.one(), right.stores());
         graph.addProcessor(
                 names.all(),

@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>If a handler may skip records, a response that should be on its way may never come. The row then sends a spare renewal,
  * whose result is left out if it is a repeat ({@link SpareResponses}).
  *
+ * <p>An equal hash does not prove that a response is current, because the row may have left its foreign key and returned. So a row also
+ * renews when its leaving is confirmed, unless it has demanded a response from its present foreign key.
+ *
  * <p>A replayed subscription or response may be outdated in both tables, so it only makes its row renew.
  *
  * <p>Confined to the task's thread.
@@ -121,9 +124,13 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     public void process(Record<K, SubscriptionResponse<VO>> record) {
         if (OperatorNotes.of(context()).isReplay()
                 || RowHash.RENEW.equals(record.value().rowHash())) {
-            unresolved.put(
-                    asking().keyBytes(record.headers(), record.key()),
-                    new Dropped(record.timestamp(), record.headers(), false));
+            renewAtCommit(record);
+            return;
+        }
+        if (RowHash.LEFT.equals(record.value().rowHash())) {
+            if (!asking().hasDemandedResponse(asking().keyBytes(record.headers(), record.key()))) {
+                renewAtCommit(record);
+            }
             return;
         }
         ValueAndTimestamp<V> row = find(record.key());
@@ -151,6 +158,12 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         } else {
             drop(record, value, hash, deletes || renewal != null);
         }
+    }
+
+    private void renewAtCommit(Record<K, ?> response) {
+        unresolved.put(
+                asking().keyBytes(response.headers(), response.key()),
+                new Dropped(response.timestamp(), response.headers(), false));
     }
 
     private @Nullable ValueAndTimestamp<V> find(K key) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code LEAVE_AND_CLEAR} needs a response only if the right row exists. If that row was deleted, its deletion has
  * already triggered the response that deletes the result. The replacement jars respond anyway, as Kafka Streams does.
  *
+ * <p>An inner join confirms {@code LEAVE} if the right row exists, since its last response then had a value. The row may have returned to its
+ * former value by the time that one arrives, and would keep the result if its new subscription finds nothing.
+ *
  * <p>If an update of the right row is still cached, the response carries the last forwarded value. All subscribers are
  * notified when the update is forwarded.
  *
@@ -30,17 +33,19 @@ public final class RespondToSubscription<K, KO, VO>
         extends ContextualProcessor<@Nullable KO, Subscription, K, SubscriptionResponse<VO>> {
     private final TableLookup<KO, VO> right;
     private final JoinSerdes<K, ?, KO> serdes;
+    private final boolean confirmsLeaving;
     private TableLookup.@Nullable Rows<KO, VO> rows;
     private JoinSerdes.@Nullable Part<K> primaryKeys;
 
-    private RespondToSubscription(TableLookup<KO, VO> right, JoinSerdes<K, ?, KO> serdes) {
+    private RespondToSubscription(TableLookup<KO, VO> right, ForeignKeyRule<K, ?, KO, VO, ?> rule) {
         this.right = right;
-        this.serdes = serdes;
+        this.serdes = rule.serdes();
+        this.confirmsLeaving = !rule.keepsUnmatched();
     }
 
     public static <K, KO, VO> ProcessorSupplier<@Nullable KO, Subscription, K, SubscriptionResponse<VO>> from(
-            TableLookup<KO, VO> right, JoinSerdes<K, ?, KO> serdes) {
-        return () -> new RespondToSubscription<>(right, serdes);
+            TableLookup<KO, VO> right, ForeignKeyRule<K, ?, KO, VO, ?> rule) {
+        return () -> new RespondToSubscription<>(right, rule);
     }
 
     @Override
@@ -53,16 +58,16 @@ public final class RespondToSubscription<K, KO, VO>
     @Override
     public void process(Record<@Nullable KO, Subscription> record) {
         if (OperatorNotes.of(context()).isReplay()) {
-            Subscription old = record.value();
-            respond(
-                    record.withValue(new Subscription(RowHash.RENEW, old.request(), old.primaryKey(), old.partition())),
-                    null,
-                    null);
+            signal(record, RowHash.RENEW);
             return;
         }
         ValueAndTimestamp<VO> row = row(record.key());
         switch (record.value().request()) {
-            case LEAVE -> {}
+            case LEAVE -> {
+                if (row != null && confirmsLeaving) {
+                    signal(record, RowHash.LEFT);
+                }
+            }
             case LEAVE_AND_CLEAR -> {
                 if (row != null || Dialect.CURRENT.emitsRedundantForeignKeyResults()) {
                     respond(record, row, null);
@@ -75,6 +80,14 @@ public final class RespondToSubscription<K, KO, VO>
                 }
             }
         }
+    }
+
+    private void signal(Record<@Nullable KO, Subscription> record, RowHash signal) {
+        Subscription old = record.value();
+        respond(
+                record.withValue(new Subscription(signal, old.request(), old.primaryKey(), old.partition())),
+                null,
+                null);
     }
 
     private @Nullable ValueAndTimestamp<VO> row(@Nullable KO key) {

@@ -12,6 +12,9 @@ record RowHash(long first, long second) {
     /** Belongs to no row, and asks the left row to subscribe again. */
     static final RowHash RENEW = new RowHash(0, 0);
 
+    /** Belongs to no row, and says that no more responses come from a foreign key that the row has left. */
+    static final RowHash LEFT = new RowHash(0, 1);
+
     private static final int SEED = 104729;
     private static final HashFunction MURMUR = Hashing.murmur3_128(SEED);
 

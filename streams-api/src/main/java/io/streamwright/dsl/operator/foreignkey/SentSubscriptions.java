@@ -107,6 +107,21 @@ public final class SentSubscriptions {
             return current.getOpaque(slotOf(keyHash, current)) == fingerprint(keyHash, value);
         }
 
+        /** Notes whether a row has demanded a response from its present foreign key. That takes a second slot, under the same rule. */
+        void setDemanded(Bytes key, boolean hasDemanded) {
+            long keyHash = ~keyHash(key);
+            AtomicLongArray current = slots;
+            if (hasDemanded || current.getOpaque(slotOf(keyHash, current)) == keyHash) {
+                current.setOpaque(slotOf(keyHash, current), hasDemanded ? keyHash : UNKNOWN);
+            }
+        }
+
+        boolean hasDemanded(Bytes key) {
+            long keyHash = ~keyHash(key);
+            AtomicLongArray current = slots;
+            return current.getOpaque(slotOf(keyHash, current)) == keyHash;
+        }
+
         private long keyHash(Bytes key) {
             return keys.hashBytes(key.get()).asLong();
         }

@@ -21,6 +21,7 @@ final class SubscriptionFactory<K, V, KO> {
     private final JoinSerdes.Part<V> values;
     private final JoinSerdes.Part<KO> foreignKeys;
     private final int partition;
+    private final boolean isInner;
     private final SentSubscriptions.Recent sent;
 
     SubscriptionFactory(ForeignKeyRule<K, V, KO, ?, ?> rule, ProcessingContext context) {
@@ -29,6 +30,7 @@ final class SubscriptionFactory<K, V, KO> {
         this.values = rule.serdes().values(context);
         this.foreignKeys = rule.serdes().foreignKeys(context);
         this.partition = context.taskId().partition();
+        this.isInner = !rule.keepsUnmatched();
         this.sent = rule.sent().reset(context);
     }
 
@@ -56,12 +58,20 @@ final class SubscriptionFactory<K, V, KO> {
     Subscription subscription(Headers headers, K key, @Nullable V value, Request request, boolean isUpdate) {
         Subscription subscription = new Subscription(hash(headers, value), request, keyBytes(headers, key), partition);
         sent.add(subscription, isUpdate);
+        if (isInner && (request == Request.TELL || request == Request.LEAVE_AND_CLEAR)) {
+            sent.setDemanded(subscription.primaryKey(), request == Request.TELL);
+        }
         return subscription;
     }
 
     /** Returns whether the left row with the serialized {@code key} is known to have subscribed last for an update to this value. */
     boolean isUpdatedTo(Bytes key, @Nullable RowHash value, long nowMs) {
         return value != null && sent.isUpdatedTo(key, value, nowMs);
+    }
+
+    /** Returns whether a row of an inner join is known to have demanded a response from the foreign key that it has had ever since. */
+    boolean hasDemandedResponse(Bytes key) {
+        return sent.hasDemanded(key);
     }
 
     Bytes keyBytes(Headers headers, K key) {
