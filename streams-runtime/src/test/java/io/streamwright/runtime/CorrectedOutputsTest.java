@@ -35,6 +35,7 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
@@ -622,6 +623,21 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
 
         assertExactly("{a=1}");
+    }
+
+    @Test
+    void removedOutputReturnsUnderANewId_warns() {
+        View joined = (orders, others) -> to(orders.leftJoin(others, (order, other) -> order));
+        run(joined, "o1=1");
+        run((orders, others) -> {}, "o1=");
+        Savepoint backup = save();
+        app.rename("moved");
+        app.savepoints().restore(backup, RestoreOptions.defaults());
+        run((orders, others) -> {});
+
+        run(joined);
+
+        assertThat(warnings).anyMatch(line -> line.matches(".*output out is not corrected.* already has records.*"));
     }
 
     @Test

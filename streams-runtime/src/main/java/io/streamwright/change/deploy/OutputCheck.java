@@ -189,13 +189,18 @@ final class OutputCheck {
     }
 
     private void checkNew(String name, OutputPath path) {
-        // A mirror fills itself.
-        if (!path.isOfDatabase() && !isFilled(path) && hasRows(path)) {
+        if (path.isOfDatabase()) {
+            return; // a mirror fills itself
+        }
+        if (!isFilled(path) && hasRows(path)) {
             warned.add(name);
             report.warning("output " + name
                     + " is not filled: it is new, and gets the existing rows and open windows of its table"
                     + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
                     + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.remedy(name)));
+        } else if (facts.existing().contains(name) && StoreCompatibility.hasRecords(facts.topics(), name)) {
+            // The record forgets a former output in a reset, or in a restore under a new id.
+            warn(name, "it is new to this application, but already has records");
         }
     }
 

@@ -74,8 +74,13 @@ final class StoreCompatibility {
         if (!existingTopics.contains(store.topic())) {
             return store.topic().isEmpty() && hasProcessed(store.sources());
         }
-        int count = topics.partitionCounts(Set.of(store.topic())).getOrDefault(store.topic(), 0);
-        List<TopicPartition> partitions = partitionsOf(store.topic(), count);
+        return hasRecords(topics, store.topic());
+    }
+
+    /** Returns whether an existing topic has records. */
+    static boolean hasRecords(LogTopics topics, String topic) {
+        int count = topics.partitionCounts(Set.of(topic)).getOrDefault(topic, 0);
+        List<TopicPartition> partitions = partitionsOf(topic, count);
         return !topics.startOffsets(partitions).equals(topics.endOffsets(partitions));
     }
 
