@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,20 @@ final class LaggingForeignKeyTest extends OutputsFixture {
 
         assertExactAfter(
                 Splitter.on(' ').splitToList("p5=1 subscriptions=5 o=5 o=6 o= p6= responses=6 p6= p6= p5= o=5"));
+    }
+
+    @Test
+    void manyRowsLeaveAForeignKeyWhoseTaskLags_eachGetsOneResult() {
+        deploy(build(JOINED));
+        write("others", "p5=1", "p6=2");
+        write("orders", IntStream.range(0, 500).mapToObj(row -> row + "=5").toArray(String[]::new));
+        app.runUntilQuiet(2_000);
+
+        app.cluster().holdFetches(HELD.get("subscriptions")::equals, 1_000);
+        write("orders", IntStream.range(0, 500).mapToObj(row -> row + "=6").toArray(String[]::new));
+        app.runUntilQuiet(2_000);
+
+        assertThat(app.read("out")).filteredOn(result -> result.value() == 2).hasSize(500);
     }
 
     @Test

@@ -106,6 +106,18 @@ final class ForeignKeyResponsesTest {
         }
     }
 
+    @Test
+    void rowMovesToAMissingKeyAndIsDeletedAtOnce_getsOneTombstone() {
+        try (Scenario scenario = new Scenario(join(false, () -> 0))) {
+            scenario.after("R(r,1)@1", "L(a,r)@2");
+            scenario.driver().commitByHand();
+            scenario.after("L(a,missing)@3", "L(a,null)@4");
+            scenario.driver().commit();
+
+            assertThat(scenario.results()).containsExactly("a=null@3");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void updatedRowWhoseSerdeThenWritesOtherBytes_stillFollowsTheRightRow(boolean leftJoin) {

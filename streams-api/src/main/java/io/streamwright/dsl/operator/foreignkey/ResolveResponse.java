@@ -151,8 +151,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                         deletes || value == null ? null : rule.joiner().apply(value, foreignValue));
             }
         } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
+            Bytes key = asking().keyBytes(record.headers(), record.key());
+            unresolved.remove(key);
             if (spares != null) {
-                spares.forget(asking().keyBytes(record.headers(), record.key()));
+                spares.forget(key);
             }
             send(record, row, null);
         } else {

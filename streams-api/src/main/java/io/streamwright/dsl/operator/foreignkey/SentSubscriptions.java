@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.streamwright.bytes.HeapShare;
@@ -7,7 +8,9 @@ import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.common.utils.Bytes;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Rule: every subscription overwrites the slot of its key, and a slot counts only while it has the fingerprint of that
  * key and value.</b> So the join's tasks can share the slots: another key or a larger array only makes them forget.
  *
- * <p>Thread-safe: the slots are atomic, and the rest changes under this object's monitor. Each {@link Recent} belongs to one
+ * <p>Thread-safe: the slots and the set are concurrent, and the rest changes under this object's monitor. Each {@link Recent} belongs to one
  * task, and is collected with that task's store.
  */
 public final class SentSubscriptions {
@@ -34,10 +37,17 @@ public final class SentSubscriptions {
     private static final long MAX_AGE_MS = 5 * 60_000;
 
     private static final long UNKNOWN = 0;
+    private static final int DEMANDED_ENTRY_BYTES = 100;
 
     private final String leftStore;
     private final Map<StateStore, Recent> byTask = new WeakHashMap<>();
     private long hashFunctions;
+
+    /** The latest rows of an inner join that have demanded a response. Each change of a foreign key needs one, so none may collide. */
+    private final Set<Long> demanded = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .maximumSize(HeapShare.SUBSCRIPTIONS_OF_A_JOIN.bytes() / DEMANDED_ENTRY_BYTES)
+            .<Long, Boolean>build()
+            .asMap());
 
     // Volatile: a task must never write to an older array than it has written to before.
     private volatile AtomicLongArray slots = new AtomicLongArray(FIRST_SLOTS);
@@ -55,6 +65,7 @@ public final class SentSubscriptions {
     synchronized Recent reset(ProcessingContext context) {
         Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), any -> new Recent());
         recent.forget(context.currentSystemTimeMs());
+        recent.demanders = newHashFunction();
         return recent;
     }
 
@@ -72,6 +83,9 @@ public final class SentSubscriptions {
     final class Recent {
         /** Keeps the fingerprints apart from those of other tasks, and from forgotten ones. */
         private HashFunction keys = newHashFunction();
+
+        /** The same for {@link #demanded}, whose entries do not age. */
+        private HashFunction demanders = newHashFunction();
 
         private long sinceMs;
         private long updates;
@@ -107,19 +121,17 @@ public final class SentSubscriptions {
             return current.getOpaque(slotOf(keyHash, current)) == fingerprint(keyHash, value);
         }
 
-        /** Notes whether a row has demanded a response from its present foreign key. That takes a second slot, under the same rule. */
+        /** Notes whether a row has demanded a response from its present foreign key. */
         void setDemanded(Bytes key, boolean hasDemanded) {
-            long keyHash = ~keyHash(key);
-            AtomicLongArray current = slots;
-            if (hasDemanded || current.getOpaque(slotOf(keyHash, current)) == keyHash) {
-                current.setOpaque(slotOf(keyHash, current), hasDemanded ? keyHash : UNKNOWN);
+            if (hasDemanded) {
+                demanded.add(demanders.hashBytes(key.get()).asLong());
+            } else {
+                demanded.remove(demanders.hashBytes(key.get()).asLong());
             }
         }
 
         boolean hasDemanded(Bytes key) {
-            long keyHash = ~keyHash(key);
-            AtomicLongArray current = slots;
-            return current.getOpaque(slotOf(keyHash, current)) == keyHash;
+            return demanded.contains(demanders.hashBytes(key.get()).asLong());
         }
 
         private long keyHash(Bytes key) {
