@@ -267,6 +267,20 @@ final class SwitchOfOutputsTest extends SwitchFixture {
         }
     }
 
+    @Test
+    void laterVersionOfTheShadowFillsItsCopyOfAnOutput_noQuestion() {
+        Consumer<StreamsBuilder> code = builder -> sumsOf(builder.stream("in"))
+                .filter((key, sum) -> true, Materialized.as("all"))
+                .toStream()
+                .to("out");
+        startOriginal(code, 111);
+        startShadow(builder -> sumsOf(builder.stream("in")));
+        shadow.stop(false);
+        startShadow(code);
+
+        run(tool());
+    }
+
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void tableChoosesItsTopic_asksIfANewFilterDropsARow(boolean hasSavepoint, boolean filters) {

@@ -486,6 +486,7 @@ public final class DeploymentCheck {
             next = new OutputCheck(
                             fillCheck,
                             corrections.paths(),
+                            output -> writesCopies ? ShadowTopics.writtenFor(output, config) : output,
                             new OutputDescriptions(topology, config),
                             recorded,
                             next,

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,6 +50,10 @@ final class OutputCheck {
     private final Tables tables;
     private final OutputDescriptions descriptions;
     private final Map<String, OutputPath> paths;
+
+    /** Gives the topic of an output, which for a shadow is its copy. */
+    private final UnaryOperator<String> writtenFor;
+
     private final Deployment before;
     private final Deployment next;
     private final DeploymentReport report;
@@ -63,6 +68,7 @@ final class OutputCheck {
     OutputCheck(
             FillCheck facts,
             Map<String, OutputPath> paths,
+            UnaryOperator<String> writtenFor,
             OutputDescriptions descriptions,
             Deployment before,
             Deployment next,
@@ -71,6 +77,7 @@ final class OutputCheck {
         this.tables = facts.topology().tables();
         this.descriptions = descriptions;
         this.paths = paths;
+        this.writtenFor = writtenFor;
         this.before = before;
         this.next = next;
         this.report = report;
@@ -192,13 +199,14 @@ final class OutputCheck {
         if (path.isOfDatabase()) {
             return; // a mirror fills itself
         }
+        String topic = writtenFor.apply(name);
         if (!isFilled(path) && hasRows(path)) {
             warned.add(name);
             report.warning("output " + name
                     + " is not filled: it is new, and gets the existing rows and open windows of its table"
                     + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
                     + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.remedy(name)));
-        } else if (facts.existing().contains(name) && StoreCompatibility.hasRecords(facts.topics(), name)) {
+        } else if (facts.existing().contains(topic) && StoreCompatibility.hasRecords(facts.topics(), topic)) {
             // The record forgets a former output in a reset, or in a restore under a new id.
             warn(name, "it is new to this application, but already has records");
         }
