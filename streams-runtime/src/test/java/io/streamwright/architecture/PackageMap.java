@@ -69,8 +69,8 @@ final class PackageMap {
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit change.input
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime change.replay task.input control change.command
-            savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct
+            reset         : . errors topology loop log assign runtime change.replay task.input control change.command change.input
+            savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct change.fill
             drain         : . errors log control change.command
             replay        : . log loop topology change.replay task.sink control change.command change.deploy change.input
             shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct change.deploy
