@@ -111,6 +111,12 @@ final class DriverComparison {
         driver.restart();
     }
 
+    /** Only this library writes such a response, and {@link LeaveConfirmationTest} shows that Kafka Streams drops it. */
+    static boolean confirmsLeaving(String topic, byte[] value) {
+        return topic.matches("(?i).*subscription-response(-\\d+)?-topic")
+                && Arrays.equals(value, ByteBuffer.allocate(17).putLong(9, 1).array());
+    }
+
     Seen ours(List<ProducerRecord<String, String>> input) {
         StreamsBuilder builder = new StreamsBuilder();
         ours.accept(builder);
@@ -138,8 +144,11 @@ final class DriverComparison {
                     seen.refused(record, e);
                 }
                 for (String topic : driver.producedTopicNames()) {
-                    driver.createOutputTopic(topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())
+                    driver
+                            .createOutputTopic(topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())
                             .readRecordsToList()
+                            .stream()
+                            .filter(out -> !confirmsLeaving(topic, out.value()))
                             .forEach(
                                     out -> seen.written(topic, out.key(), out.value(), out.timestamp(), out.headers()));
                 }
