@@ -480,9 +480,13 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- status
 
-    /** Returns whether no queued record, write of {@code init} or advance of time waits for a transaction. */
+    /** Returns whether no queued record, chosen start offset, write of {@code init} or advance of time waits for a transaction. */
     boolean isSettled() {
-        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled() && !sources.oweResults();
+        return queues.nonEmptyCount() == 0
+                && !commitsStart
+                && !hasInitWrites
+                && time.isSettled()
+                && !sources.oweResults();
     }
 
     long commits() {
