@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Rule: every subscription overwrites the slot of its key, and a slot counts only while it has the fingerprint of that
  * key and value.</b> So the join's tasks can share the slots: another key or a larger array only makes them forget.
  *
+ * <p>An inner join also remembers the rows that have demanded a response since their foreign key changed. That set has a limit as well,
+ * and a row that it forgets repeats its result.
+ *
  * <p>Thread-safe: the slots and the set are concurrent, and the rest changes under this object's monitor. Each {@link Recent} belongs to one
  * task, and is collected with that task's store.
  */
