@@ -1,6 +1,11 @@
 package io.streamwright.bytes;
 
-/** The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists them. */
+/**
+ * The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists them.
+ *
+ * <p>Classes and clients take a fixed part of the heap. If the shares fill the rest of the old generation, every collection is a full
+ * one. So they shrink faster than the heap below 512 MiB: to two thirds at 256 MiB, and to half at 128 MiB.
+ */
 public enum HeapShare {
     CACHED_STATE(4),
     UNCOMMITTED_STATE(10, 64),
@@ -43,6 +48,8 @@ public enum HeapShare {
     EMBEDDED_LOG_TAIL(8, 64),
     EMBEDDED_LOG_CLEANER(16, 256);
 
+    private static final long LARGE_HEAP_BYTES = 512L << 20;
+
     private final int divisor;
     private final long maxBytes;
 
@@ -61,6 +68,9 @@ public enum HeapShare {
     }
 
     public long of(long heapBytes) {
-        return Math.min(maxBytes, heapBytes / divisor);
+        long sharedBytes = heapBytes >= LARGE_HEAP_BYTES
+                ? heapBytes
+                : heapBytes * (2 * heapBytes + LARGE_HEAP_BYTES) / (3 * LARGE_HEAP_BYTES);
+        return Math.min(maxBytes, sharedBytes / divisor);
     }
 }
