@@ -105,6 +105,7 @@ final class Reset {
         notes.addAll(inputs.checkGrown(starts));
         notes.addAll(inputs.checkWhole(Maps.transformValues(
                 starts, start -> options.from().kind() == StartingPoint.Kind.EARLIEST ? 0L : start)));
+        notes.addAll(inputs.checkLoaded(starts));
         checkOwnInput(starts);
         inputs.checkOwnGlobals(inventory.recorded(), starts);
         checkHistory();

@@ -15,6 +15,7 @@ import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.task.graph.SkippedOffsets;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.MovedTimes;
 import io.streamwright.topology.FormerProgress;
@@ -30,9 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.utils.Bytes;
@@ -285,11 +288,17 @@ final class Redistribution {
         List<SavedTopic.Partition> partitions = new ArrayList<>();
         for (SavedTopic.Partition saved : source.partitions()) {
             RecordFile.Writer file = draft.newFile();
+            LongPredicate wasSkipped = SkippedOffsets.skippedAt(
+                    saved.committed(), store, new TopicPartition(source.name(), partitions.size()));
             Optional.ofNullable(manifest.sourceRows().get(store))
                     .ifPresentOrElse(
                             rows -> rows.get(partitions.size()).forEach(directory, file::add),
                             () -> source.forEachInLog(
-                                    log, partitions.size(), 0, saved.committed().offset(), file::add));
+                                    log, partitions.size(), 0, saved.committed().offset(), row -> {
+                                        if (!wasSkipped.test(row.offset())) {
+                                            file.add(row);
+                                        }
+                                    }));
             partitions.add(SavedTopic.Partition.of(Compaction.of(file.finish(), draft)));
         }
         Map<String, String> sizeLimit = Maps.filterKeys(source.config(), TopicConfig.MAX_MESSAGE_BYTES_CONFIG::equals);

@@ -131,11 +131,18 @@ final class SavedInputs {
         }
         Set<Fate> fates = EnumSet.noneOf(Fate.class);
         partitionsOf(topic)
-                .forEach(input -> SourceRows.compare(rowsOf(store, input), directory, input)
+                .forEach(input -> SourceRows.compare(manifest, store, directory, input)
                         .accept((row, fate, next) -> fates.add(fate)));
         if (fates.contains(Fate.EXPIRED)) {
             losses.add(new InputLoss(
                     topic, affected, "has lost rows to retention that store " + store + " is loaded from", true));
+        }
+        if (fates.contains(Fate.DISPLACED)) {
+            losses.add(new InputLoss(
+                    topic,
+                    affected,
+                    "has lost rows to compaction, whose later records store " + store + " had skipped",
+                    true));
         }
         String edits = RowEdits.changelogOf(inventory.application().id(), store);
         if (!Collections.disjoint(fates, HANDED_OVER) && mayUse(edits)) {
@@ -243,7 +250,7 @@ final class SavedInputs {
             for (RetainedInput input : partitionsOf(sourceOf(store))) {
                 RecordFile rows = rowsOf(store, input);
                 // Before the transaction, which reading the input could outlast.
-                Consumer<SourceRows.Visitor> compared = SourceRows.compare(rows, directory, input);
+                Consumer<SourceRows.Visitor> compared = SourceRows.compare(manifest, store, directory, input);
                 writer.write(
                         visitor -> compared.accept((row, fate, nextOffset) -> {
                             if (HANDED_OVER.contains(fate)) {

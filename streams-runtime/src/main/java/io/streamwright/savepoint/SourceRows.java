@@ -2,6 +2,7 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.RecordedKinds;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
@@ -53,6 +55,8 @@ final class SourceRows {
         REPLACED,
         /** A tombstone has removed it, and has expired. */
         DELETED,
+        /** Compaction has replaced it with a record that the table had skipped, and it has no other successor. */
+        DISPLACED,
         /** It is below the start offset, so nothing shows whether it was deleted. */
         EXPIRED
     }
@@ -157,16 +161,23 @@ final class SourceRows {
         return SavedEdits.withoutFinished(rest, draft);
     }
 
-    /** Compares saved rows with their partition, in 16 bytes of heap for each. Visiting the result reads only the file. */
-    static Consumer<Visitor> compare(RecordFile rows, Path directory, RetainedInput input) {
+    /** Compares a store's saved rows with their partition, in 16 bytes of heap for each. Visiting the result reads only the file. */
+    static Consumer<Visitor> compare(Manifest manifest, String store, Path directory, RetainedInput input) {
+        TopicPartition source = input.partition();
+        RecordFile rows = requireNonNull(manifest.sourceRows().get(store)).get(source.partition());
+        SavedTopic topic =
+                Iterables.find(manifest.topics(), saved -> saved.name().equals(source.topic()));
+        LongPredicate wasSkipped = SkippedOffsets.skippedAt(
+                topic.partitions().get(source.partition()).committed(), store, source);
         var keys = new KeyIndex(rows.records(), each -> rows.forEach(directory, each));
         var present = new BitSet();
+        var skipped = new BitSet();
         long[] nextOffsets = new long[keys.size()];
         Arrays.fill(nextOffsets, NO_SUCCESSOR);
         input.scan(0, Long.MAX_VALUE, record -> {
             int index = keys.indexOf(record);
             if (index >= 0 && record.offset() < input.offset()) {
-                present.set(index);
+                (wasSkipped.test(record.offset()) ? skipped : present).set(index);
             } else if (index >= 0) {
                 nextOffsets[index] = Math.min(nextOffsets[index], record.offset());
             }
@@ -177,7 +188,8 @@ final class SourceRows {
             if (index < 0) {
                 return; // a tombstone
             }
-            Fate ifGone = Math.max(0, row.offset()) < input.startOffset() ? Fate.EXPIRED : Fate.DELETED;
+            Fate ifRemoved = skipped.get(index) ? Fate.DISPLACED : Fate.DELETED;
+            Fate ifGone = Math.max(0, row.offset()) < input.startOffset() ? Fate.EXPIRED : ifRemoved;
             if (nextOffsets[index] == NO_SUCCESSOR) {
                 visitor.accept(row, present.get(index) ? Fate.CURRENT : ifGone, RowEdits.DELETED);
             } else {

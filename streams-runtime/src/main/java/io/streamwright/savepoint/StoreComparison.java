@@ -71,12 +71,12 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
         OffsetAndMetadata saved = isSaved ? restoredOffset(source) : new OffsetAndMetadata(0);
         long fromOffset = SkippedOffsets.commonBelow(former, saved, store, source);
         if (fromOffset < Math.max(former.offset(), saved.offset())) {
-            LongPredicate wasSkipped = SkippedOffsets.skippedAt(former, store, source);
+            LongPredicate mayLack = SkippedOffsets.possiblySkippedAt(former, store, source);
             scan(source, fromOffset, row -> {
                 keys.add(Side.DOUBTFUL, row);
                 if (row.offset() < former.offset()
                         && plan.inventory.offsets().containsKey(source)
-                        && !wasSkipped.test(row.offset())) {
+                        && !mayLack.test(row.offset())) {
                     keys.add(Side.FORMER, row);
                 }
             });

@@ -88,7 +88,9 @@ final class TaskFeatures implements TaskAccess {
     void recordSkips(String store, String keeper, RecordFaults faults) {
         for (InputQueue queue : intake.inputs().queues().all()) {
             if (context.stores().isRestoredFrom(store, queue.partition())) {
-                queue.replaceSource(intake.offsets().add(new SkipRecorder(store, keeper, queue, context, faults)));
+                queue.replaceSource(intake.offsets()
+                        .add(new SkipRecorder(
+                                store, keeper, queue, intake.inputs().startOffsets(), context, faults)));
             }
         }
     }

@@ -22,6 +22,7 @@ import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KTable;
@@ -66,6 +67,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -176,6 +178,58 @@ final class CompactedInputTest {
 
         assertThat(run()).isEqualTo("121");
         assertThat(callsLeft).hasValueLessThanOrEqualTo(0);
+    }
+
+    @Test
+    void sourceIsChangelogAndSkippedRecordHasReplacedARow_restoreAsks() throws InterruptedException {
+        skipARecordOfBob();
+        Savepoint backup = save();
+        assertThat(tool().restore(backup, OVERWRITING)).noneMatch(line -> line.startsWith("WARNING: input"));
+
+        removed.add(2L);
+
+        assertAsks(backup);
+    }
+
+    @Test
+    void sourceIsChangelogAndHasSkippedARecord_commandsWarnOfLocalCopies() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        Predicate<String> namesCopies = line -> line.startsWith("WARNING: store table has skipped records");
+        assertThat(resetNotes()).noneMatch(namesCopies);
+
+        skipARecordOfBob();
+
+        assertThat(resetNotes()).anyMatch(namesCopies);
+        assertThat(tool().restore(backup, OVERWRITING)).anyMatch(namesCopies);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all, true", "none, false"})
+    void resetPassesOverRows_warnsIfATableLoadsThem(String optimization, boolean warns) throws InterruptedException {
+        runAndSave(sumOfTable(optimization));
+        Predicate<String> namesSum = line -> line.contains("below the new offsets, which stores [sum] lack");
+
+        List<String> notes = ApplicationReset.of(harness.settings())
+                .readingAllInputs(StartingPoint.latest())
+                .plan()
+                .notes();
+
+        assertThat(notes).filteredOn(namesSum).hasSize(warns ? 1 : 0);
+        assertThat(resetNotes()).noneMatch(namesSum);
+    }
+
+    private void skipARecordOfBob() throws InterruptedException {
+        Serde<String> numbers = Serdes.serdeFrom(
+                Serdes.String().serializer(),
+                (topic, value) -> value == null
+                        ? null
+                        : Long.valueOf(new String(value, StandardCharsets.UTF_8))
+                                .toString());
+        harness.write("in", "bob", "twenty");
+        harness.runToEnd(
+                sumOfTable("all", Serdes.String(), numbers),
+                "deserialization.exception.handler",
+                LogAndContinueExceptionHandler.class.getName());
     }
 
     @Test
@@ -719,9 +773,13 @@ final class CompactedInputTest {
     }
 
     private Topology sumOfTable(String optimization, Serde<String> keys) {
+        return sumOfTable(optimization, keys, Serdes.String());
+    }
+
+    private Topology sumOfTable(String optimization, Serde<String> keys, Serde<String> values) {
         var builder = new StreamsBuilder();
         KTable<String, String> table = builder.table(
-                "in", Consumed.with(keys, Serdes.String()), Materialized.as(Stores.inMemoryKeyValueStore("table")));
+                "in", Consumed.with(keys, values), Materialized.as(Stores.inMemoryKeyValueStore("table")));
         table.toStream().to("rows");
         table.groupBy((key, value) -> KeyValue.pair("all", value))
                 .reduce(

@@ -54,6 +54,7 @@ import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
@@ -82,6 +83,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replay reaches only its own task, and leaves tables as their topics have them. Values that start with "bad" fail until the fix. */
@@ -445,25 +447,70 @@ final class PrivateReplayTest {
         assertThat(rowsOn("active")).isEmpty();
     }
 
-    @Test
-    void tableIsRestoredFromItsTopic_outputFollowsTheReplayItsUndoingAndItsReturn() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void tableIsRestoredFromItsTopic_outputFollowsTheReplayItsUndoingAndItsReturn(int laterSkips)
+            throws InterruptedException {
         settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
         builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"))
                 .toStream()
                 .to("out");
         harness.write("rows", "ann", "good", "bob", "bad");
+        for (int skip = 0; skip < laterSkips; skip++) {
+            harness.write("rows", "ann", "good", "cat", "bad");
+        }
         run();
         Savepoints tool = Savepoints.of(settings);
         Savepoint before = tool.create(directory.resolve("before"));
-        fixAndReplay();
+        isFixed = true;
+        assertThat(DeadLetterQueue.of(settings).replay(letter -> letter.sourceOffset() == 1))
+                .isOne();
         assertThat(run()).containsOnlyKeys("ann", "bob");
         Savepoint after = tool.create(directory.resolve("after"));
 
+        isFixed = laterSkips == 0; // otherwise the forgotten skips become rows
         tool.restore(before, RestoreOptions.defaults().overwriting());
         assertThat(run()).containsOnlyKeys("ann");
 
+        isFixed = true;
         tool.restore(after, RestoreOptions.defaults().overwriting());
-        assertThat(run()).containsOnlyKeys("ann", "bob");
+        assertThat(run()).containsKeys("ann", "bob");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"good, earliest, ''", "bad, earliest, has skipped offset=1", "good, latest, policy starts at offset=5"})
+    void tableIsRestoredFromItsTopic_taskWarnsOnceIfItLeavesRecordsOut(String value, String reset, String cause) {
+        settings.putAll(
+                Map.of("errors.skip.scope", "step", "topology.optimization", "all", "auto.offset.reset", reset));
+        builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"));
+        harness.write("rows", "ann", "good", "bob", value, "cat", "good", "dan", value);
+
+        List<String> logged = Warnings.of(
+                SkipRecorder.class,
+                () -> assertThatCode(() -> {
+                            run();
+                            harness.write("rows", "ann", "good");
+                            run();
+                        })
+                        .doesNotThrowAnyException());
+
+        assertThat(logged)
+                .hasSize(cause.isEmpty() ? 0 : 1)
+                .allSatisfy(line -> assertThat(line).contains("store table", cause));
+    }
+
+    @Test
+    void tableIsRestoredFromItsTopic_rescaleLeavesOutASkippedRecord() throws InterruptedException {
+        settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
+        builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"));
+        harness.write("rows", "ann", "good", "ann", "bad", "bob", "bad");
+        run();
+
+        Savepoints.of(settings).rescale(Rescaling.to(2).accepting("no-changelog:table"), directory);
+
+        assertThat(harness.readBytes("app-table-changelog"))
+                .singleElement()
+                .satisfies(row -> assertThat(row.value()).asString(UTF_8).isEqualTo("good"));
     }
 
     @Test

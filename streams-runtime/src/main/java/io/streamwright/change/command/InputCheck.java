@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.Event;
 import io.streamwright.control.GrownInput;
@@ -188,6 +189,29 @@ public final class InputCheck {
                 .map(loss ->
                         "WARNING: " + loss.describe() + ". Only a savepoint that has those records keeps their results")
                 .toList();
+    }
+
+    /** Returns a warning for each store that would load records which the stores behind it never get, if those start empty at some offsets. */
+    public List<String> checkLoaded(Map<TopicPartition, Long> starts) {
+        Map<String, StoreRecord> stores = inventory.deployment().stores();
+        InputReaders readers = InputReaders.in(stores, Map.of());
+        List<String> warnings = new ArrayList<>();
+        for (String name : new TreeSet<>(stores.keySet())) {
+            String topic = requireNonNull(stores.get(name)).topic();
+            Map<TopicPartition, Long> ends =
+                    Maps.filterKeys(starts, input -> input.topic().equals(topic));
+            Set<String> behind = Sets.difference(readers.storesOn(topic, InputUse.values()), Set.of(name));
+            if (!ends.isEmpty()
+                    && !behind.isEmpty()
+                    && application.log().topics().startOffsets(ends.keySet()).entrySet().stream()
+                            .anyMatch(start -> start.getValue() < requireNonNull(ends.get(start.getKey())))) {
+                warnings.add(
+                        "WARNING: store " + name + " is restored from topic " + topic
+                                + ", so it gets the rows below the new offsets, which stores " + behind
+                                + " lack. Updates of those rows give wrong results there. Reset that topic to its earliest offsets");
+            }
+        }
+        return warnings;
     }
 
     /** Asks if records from before a growth would reach stores, and returns warnings about those that are repartitioned first. */

@@ -24,6 +24,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
+import io.streamwright.task.graph.SkippedOffsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -167,6 +168,7 @@ public final class Repair {
     /** Returns the warnings about what keeps its present rows when the state is replaced. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(warningsOfLocalStores());
+        warnings.addAll(warningsOfSkips());
         boolean mayHaveHadTables = before.mark().isPresent()
                 || before.stateTopics().stream().anyMatch(topic -> topic.endsWith("-changelog"));
         if (mayHaveHadTables
@@ -197,6 +199,22 @@ public final class Repair {
                 .map(name -> "WARNING: store " + name
                         + " has no changelog, so instances keep its present rows, and input that is read again counts twice there."
                         + " Call cleanUp() on each instance to start it empty")
+                .toList();
+    }
+
+    /** A local copy is checked by its offset in the source topic, which does not show that records were read again with another result. */
+    private List<String> warningsOfSkips() {
+        return Maps.filterEntries(
+                        before.deployment().stores(),
+                        store -> before.offsets().entrySet().stream()
+                                .anyMatch(input ->
+                                        SkippedOffsets.hasSkipsAt(input.getValue(), store.getKey(), input.getKey())))
+                .keySet()
+                .stream()
+                .sorted()
+                .map(name -> "WARNING: store " + name
+                        + " has skipped records of the topic that it is restored from. An instance that starts late keeps its copy without"
+                        + " them, even if they are now processed. Call cleanUp() on each instance")
                 .toList();
     }
 

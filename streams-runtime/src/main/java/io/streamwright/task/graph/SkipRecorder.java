@@ -7,18 +7,27 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.StartOffsets;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link SkippedOffsets} of a store while its task processes the store's source topic.
  *
+ * <p><b>Rule: a task warns as soon as it leaves a record out of such a store.</b> A restore repeats the noted skips, but it can
+ * still differ: older skips are forgotten, and compaction lets a skipped record replace its key's earlier one.
+ *
  * <p>Confined to the task's thread.
  */
 public final class SkipRecorder implements InputSource, OffsetKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(SkipRecorder.class);
+
     private final String store;
     private final String keeper;
     private final InputQueue queue;
+    private final StartOffsets starts;
     private final InputSource source;
     private final TaskContext context;
     private final RecordFaults faults;
@@ -26,16 +35,24 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     private SkippedOffsets skipped = SkippedOffsets.unknown();
     private long previousOffset;
     private long offset;
+    private boolean hasWarned;
 
     /**
      * Wraps the source of a queue.
      *
      * @param keeper the processor that writes the store
      */
-    public SkipRecorder(String store, String keeper, InputQueue queue, TaskContext context, RecordFaults faults) {
+    public SkipRecorder(
+            String store,
+            String keeper,
+            InputQueue queue,
+            StartOffsets starts,
+            TaskContext context,
+            RecordFaults faults) {
         this.store = store;
         this.keeper = keeper;
         this.queue = queue;
+        this.starts = starts;
         this.source = queue.source();
         this.context = context;
         this.faults = faults;
@@ -45,6 +62,12 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     public void restore(SavedTimes committed) {
         skipped = SkippedOffsets.read(committed, store, queue.partition(), queue.consumedOffset());
         offset = queue.consumedOffset() - 1;
+        if (offset >= 0 && starts.isMovingStart(queue.partition(), queue.consumedOffset())) {
+            warn(
+                    "its offset reset policy starts at offset=" + queue.consumedOffset(),
+                    "it loads any earlier records too",
+                    "Let the table start at the earliest offset");
+        }
     }
 
     @Override
@@ -64,6 +87,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
         Record<@Nullable Object, @Nullable Object> decoded = source.decode(partition, record, partitionTime);
         if (decoded == null && context.dropped() == undated) {
             skipped.add(offset, previousOffset);
+            warnOfSkip();
         }
         return decoded;
     }
@@ -81,7 +105,31 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
                 } else {
                     skipped.forgetThrough(offset); // a restore must repeat its writes, and let it fail again
                 }
+                warnOfSkip();
             }
+        }
+    }
+
+    private void warnOfSkip() {
+        warn(
+                "it has skipped offset=" + offset,
+                "only recent skips are noted, and compaction can remove the key's earlier row",
+                "Replay the skipped records or write their keys again");
+    }
+
+    private void warn(String cause, String difference, String remedy) {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "task {} leaves records of {} out of store {}: {}. Once restored from that topic, the store can differ from its"
+                            + " outputs and the stores behind it, because {}. {}, or run without reuse.ktable.source.topics after a reset"
+                            + " (logged once)",
+                    context.environment().taskId(),
+                    queue.partition(),
+                    store,
+                    cause,
+                    difference,
+                    remedy);
         }
     }
 

@@ -68,15 +68,33 @@ public final class SkippedOffsets {
         return read(committed, store, partition)::wasSkipped;
     }
 
+    /** Returns a test for the offsets that a store had skipped at a commit, or may have. */
+    public static LongPredicate possiblySkippedAt(OffsetAndMetadata committed, String store, TopicPartition partition) {
+        SkippedOffsets skipped = read(committed, store, partition);
+        return offset -> skipped.mayHaveForgotten() ? !skipped.wasAccepted(offset) : skipped.wasSkipped(offset);
+    }
+
     /** Returns an offset below which a store had the same records at two commits. A replay adds one below the committed offset. */
     public static long commonBelow(
             OffsetAndMetadata one, OffsetAndMetadata other, String store, TopicPartition partition) {
-        return Sets.symmetricDifference(
-                        read(one, store, partition).runs.entrySet(),
-                        read(other, store, partition).runs.entrySet())
-                .stream()
-                .mapToLong(Map.Entry::getKey)
-                .reduce(Math.min(one.offset(), other.offset()), Math::min);
+        SkippedOffsets first = read(one, store, partition);
+        SkippedOffsets second = read(other, store, partition);
+        return first.mayHaveForgotten() || second.mayHaveForgotten()
+                ? 0
+                : Sets.symmetricDifference(first.runs.entrySet(), second.runs.entrySet()).stream()
+                        .mapToLong(Map.Entry::getKey)
+                        .reduce(Math.min(one.offset(), other.offset()), Math::min);
+    }
+
+    /** Returns whether the store has a past of skips or replays, and records of which nothing is known. */
+    private boolean mayHaveForgotten() {
+        return knownFromOffset > 0 && (!runs.isEmpty() || revision != 0);
+    }
+
+    /** Returns whether a store had skipped any record at a commit, or may have. */
+    public static boolean hasSkipsAt(OffsetAndMetadata committed, String store, TopicPartition partition) {
+        SkippedOffsets skipped = read(committed, store, partition);
+        return !skipped.runs.isEmpty() || skipped.mayHaveForgotten();
     }
 
     private static SkippedOffsets read(OffsetAndMetadata committed, String store, TopicPartition partition) {
