@@ -37,8 +37,8 @@ final class FiveCategoriesTest {
     @ParameterizedTest
     @EnumSource
     void secondCommitFails_eachRecordCountsOnceOrTheApplicationStops(ErrorCategory category) {
-        var settings = new Properties();
         // recipe: begin
+        var settings = new Properties();
         TransactionErrorHandler handler = CategoryTransactionErrorHandler.builder()
                 .on(PRODUCER_RETRIABLE, Rule.answer(retry()).backoff(ofMillis(50), ofSeconds(2)))
                 .on(PRODUCER_REFRESH_RETRIABLE, Rule.answer(retry()))
