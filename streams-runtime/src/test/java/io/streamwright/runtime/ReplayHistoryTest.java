@@ -11,8 +11,10 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
@@ -102,6 +104,18 @@ final class ReplayHistoryTest {
         createTopics(directory.resolve("second"));
         play(true, steps);
         assertThat(app.sumAfterFixAndReplay()).as("behind the repartition").isEqualTo(111);
+    }
+
+    @Test
+    void commandIsToldNoTopicIds_recordThatFailsAfterARestoreIsReplayed() throws InterruptedException {
+        play(false, "save restore fail fix");
+        var user = new RestrictedLog();
+        user.hasTopicIds = false;
+
+        DeadLetterQueue.of(app.settings, user.around(Logs.installed())).replay(any -> true);
+        app.run();
+
+        assertThat(app.sum()).isEqualTo(111);
     }
 
     @Test

@@ -176,7 +176,8 @@ public final class History {
 
     private boolean isNamedBy(DeadLetterHeaders headers) {
         String named = headers.text(DeadLetterHeaders.DEPLOYMENT);
-        return (named.isEmpty() || named.equals(id))
+        // An id that the log does not tell is no other id, but a topic without records has no history to be named.
+        return (end > FIRST_POSITION ? Origin.mayBeSame(named, id) : named.isEmpty() || named.equals(id))
                 && FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) <= end;
     }
 
