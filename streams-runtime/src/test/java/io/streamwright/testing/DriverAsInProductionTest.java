@@ -25,6 +25,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The differences between {@link TopologyTestDriver#asInProduction} and the constructors. */
 class DriverAsInProductionTest {
@@ -99,8 +101,9 @@ class DriverAsInProductionTest {
         assertThat(output()).containsSubsequence("record at 0", "punctuation at 100");
     }
 
-    @Test
-    void suppressionWaitsForOneSideOfAJoin_windowBehindItWaitsToo() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5_000})
+    void suppressionWaitsForOneSideOfAJoin_windowBehindItWaitsToo(long idleMs) {
         KStream<String, String> in = builder.stream("in");
         TimeWindows windows = TimeWindows.ofSizeWithNoGrace(ofMillis(10));
         KStream<String, String> rare = in.filter((key, value) -> value.equals("at 2000"));
@@ -116,7 +119,9 @@ class DriverAsInProductionTest {
                 .mapValues(one -> "final"));
         start(builder.build(), 1);
 
-        List.of(0L, 1_000L, 2_000L).forEach(timestamp -> pipe("in", 0, timestamp));
+        List.of(0L, 1_000L).forEach(timestamp -> pipe("in", 0, timestamp));
+        driver.advanceWallClockTime(ofMillis(idleMs));
+        pipe("in", 0, 2_000);
 
         assertThat(output()).containsExactly("0=1", "1000=1");
     }

@@ -187,7 +187,7 @@ final class SharedClock implements OperatorClock {
      * delays the time of its inputs, and while those are idle their limit: otherwise it would stop all nodes behind it.
      */
     Watermark behind(Watermark input) {
-        boolean isOverdue = mayBeOverdue() && !input.idle() && dueMs() != NONE && dueMs() <= timeMs;
+        boolean isOverdue = mayBeOverdue() && dueMs() != NONE && dueMs() <= timeMs;
         long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.limitMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
