@@ -148,6 +148,7 @@ final class Reset {
         state.ifPresent(StateDirectory::requireUnused);
         // A topic can be emptied or read only up to an open transaction.
         application.awaitTransactions(Sets.union(plan.emptiedTopics(), kept));
+        repair.tryOffsets(first, membership, plan.offsets().keySet());
         // The event time in the metadata belongs to the deleted state.
         repair.begin(
                 first,

@@ -68,6 +68,7 @@ record Restore(
                 new HashMap<>(Maps.transformValues(plan.inputOffsets, OffsetAndMetadata::new));
         Map<TopicPartition, OffsetAndMetadata> present = plan.inventory.inputOffsetsWithoutTime();
         created.tryIntermediateTopics();
+        repair.tryOffsets(first, membership, offsets.keySet());
 
         created.inputs.forEach(topics::create);
         Entry.Corrections corrections =

@@ -197,6 +197,22 @@ final class RestrictedRepairTest {
     }
 
     @Test
+    void clusterDoesNotTellThatAnInputCannotBeRead_restoreChangesNothing() throws InterruptedException {
+        pay(1);
+        Savepoint saved = save();
+        pay(10);
+        Set<String> topics = harness.log().topics().names();
+        user.tellsOperations = false;
+        user.without("in"::equals, READ);
+
+        assertThatThrownBy(() -> tool().restore(saved, RestoreOptions.defaults().overwriting()))
+                .hasMessageContaining("lacks READ on topic in");
+
+        assertThat(harness.log().topics().names()).isEqualTo(topics);
+        assertThat(pay(100)).containsOnly(111L);
+    }
+
+    @Test
     void resetIsKilled_applicationThatSeesOnlyItsOwnTopicsRefusesToStart() throws InterruptedException {
         pay(1);
         user.beforeEachChange = () -> checkState(harness.log().topics().names().contains(CHANGELOG), "killed");

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.Preflight.Presence;
 import io.streamwright.change.replay.ReplayTopic;
@@ -224,6 +225,26 @@ public final class Repair {
 
     public boolean hasHistory() {
         return hasHistory;
+    }
+
+    /**
+     * Throws if this user cannot commit the present and new offsets, where the cluster has not told that. It aborts its transaction, so
+     * it changes nothing.
+     */
+    public void tryOffsets(TransactionalWriter writer, GroupMembership membership, Set<TopicPartition> newOffsets) {
+        Set<Preflight.Acl> unknown = check.unknownAcls();
+        Map<TopicPartition, OffsetAndMetadata> trial = new HashMap<>();
+        for (String input : Inventory.topicsOf(Sets.union(before.inputOffsets().keySet(), newOffsets))) {
+            if (unknown.contains(Preflight.Acl.onTopic(READ, input)) && check.presenceOf(input) == Presence.PRESENT) {
+                trial.put(new TopicPartition(input, 0), new OffsetAndMetadata(0));
+            }
+        }
+        if (!trial.isEmpty()) {
+            writer.begin();
+            addOffsets(writer, membership, trial);
+            StoppedApplication.await(writer.flush());
+            StoppedApplication.await(writer.abort());
+        }
     }
 
     /**
