@@ -474,25 +474,46 @@ final class PrivateReplayTest {
 
         isFixed = true;
         tool.restore(after, RestoreOptions.defaults().overwriting());
-        assertThat(run()).containsKeys("ann", "bob");
+        assertThat(run()).containsOnlyKeys(laterSkips == 0 ? List.of("ann", "bob") : List.of("ann", "bob", "cat"));
     }
 
     @ParameterizedTest
-    @CsvSource({"good, earliest, ''", "bad, earliest, has skipped offset=1", "good, latest, policy starts at offset=5"})
-    void tableIsRestoredFromItsTopic_taskWarnsOnceIfItLeavesRecordsOut(String value, String reset, String cause) {
+    @CsvSource({
+        "good, earliest, '', ''",
+        "bad, earliest, has skipped offset=1, has skipped records below offset=",
+        "good, latest, passed over records below offset=5, passed over records below offset=5"
+    })
+    void tableIsRestoredFromItsTopic_taskWarnsOnceIfItLeavesRecordsOut(
+            String value, String reset, String cause, String causeAtRestart) {
         settings.putAll(
                 Map.of("errors.skip.scope", "step", "topology.optimization", "all", "auto.offset.reset", reset));
         builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"));
         harness.write("rows", "ann", "good", "bob", value, "cat", "good", "dan", value);
 
-        List<String> logged = Warnings.of(
-                SkipRecorder.class,
-                () -> assertThatCode(() -> {
-                            run();
-                            harness.write("rows", "ann", "good");
-                            run();
-                        })
-                        .doesNotThrowAnyException());
+        assertThatRunWarnsOf(cause);
+        harness.write("rows", "ann", "good");
+        assertThatRunWarnsOf(causeAtRestart);
+    }
+
+    @Test
+    void tableIsRestoredFromItsTopic_taskWarnsUntilItsSkipsAreReplayed() throws InterruptedException {
+        settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
+        builder.<String, String>table("rows", Consumed.with(null, picky), Materialized.as("table"));
+        harness.write("rows", "ann", "good", "ann", "bad");
+        run();
+        settings.put("state.dir", directory.resolve("empty").toString());
+        assertThatRunWarnsOf("has skipped records below offset=");
+
+        assertThat(fixAndReplay()).isOne();
+        run();
+
+        assertThatRunWarnsOf("");
+    }
+
+    /** Expects one warning about the table, or none if the cause is empty. */
+    private void assertThatRunWarnsOf(String cause) {
+        List<String> logged =
+                Warnings.of(SkipRecorder.class, () -> assertThatCode(this::run).doesNotThrowAnyException());
 
         assertThat(logged)
                 .hasSize(cause.isEmpty() ? 0 : 1)

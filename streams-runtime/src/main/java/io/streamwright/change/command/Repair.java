@@ -205,13 +205,14 @@ public final class Repair {
 
     /** A local copy is checked by its offset in the source topic, which does not show that records were read again with another result. */
     private List<String> warningsOfSkips() {
-        return Maps.filterEntries(
-                        before.deployment().stores(),
-                        store -> before.offsets().entrySet().stream()
-                                .anyMatch(input ->
-                                        SkippedOffsets.hasSkipsAt(input.getValue(), store.getKey(), input.getKey())))
-                .keySet()
-                .stream()
+        Set<String> stores = before.deployment().stores().keySet();
+        return before.offsets().entrySet().stream()
+                .flatMap(input -> SkippedOffsets.storesWithSkipsAt(
+                        input.getKey(),
+                        input.getValue().offset(),
+                        RepairMark.removeFrom(input.getValue().metadata()),
+                        stores))
+                .distinct()
                 .sorted()
                 .map(name -> "WARNING: store " + name
                         + " has skipped records of the topic that it is restored from. An instance that starts late keeps its copy without"

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the {@link SkippedOffsets} of a store while its task processes the store's source topic.
  *
- * <p><b>Rule: a task warns as soon as it leaves a record out of such a store.</b> A restore repeats the noted skips, but it can
- * still differ: older skips are forgotten, and compaction lets a skipped record replace its key's earlier one.
+ * <p><b>Rule: a task warns as soon as it knows that such a store lacks a record,</b> whichever run has left it out. A restore repeats
+ * the noted skips, but it can still differ: older skips are forgotten, and compaction lets a skipped record replace its key's earlier one.
  *
  * <p>Confined to the task's thread.
  */
@@ -62,11 +62,14 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     public void restore(SavedTimes committed) {
         skipped = SkippedOffsets.read(committed, store, queue.partition(), queue.consumedOffset());
         offset = queue.consumedOffset() - 1;
-        if (offset >= 0 && starts.isMovingStart(queue.partition(), queue.consumedOffset())) {
+        if (skipped.hasSkips()) {
+            warnOfSkips("it has skipped records below offset=", queue.consumedOffset());
+        } else if (skipped.knownFromOffset() > 0 && starts.isMoving(queue.partition())) {
             warn(
-                    "its offset reset policy starts at offset=" + queue.consumedOffset(),
+                    "its offset reset policy may have passed over records below offset=",
+                    skipped.knownFromOffset(),
                     "it loads any earlier records too",
-                    "Let the table start at the earliest offset");
+                    "Reset the table's input to the earliest offset");
         }
     }
 
@@ -87,7 +90,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
         Record<@Nullable Object, @Nullable Object> decoded = source.decode(partition, record, partitionTime);
         if (decoded == null && context.dropped() == undated) {
             skipped.add(offset, previousOffset);
-            warnOfSkip();
+            warnOfSkips("it has skipped offset=", offset);
         }
         return decoded;
     }
@@ -105,29 +108,31 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
                 } else {
                     skipped.forgetThrough(offset); // a restore must repeat its writes, and let it fail again
                 }
-                warnOfSkip();
+                warnOfSkips("it has skipped offset=", offset);
             }
         }
     }
 
-    private void warnOfSkip() {
+    private void warnOfSkips(String cause, long causeOffset) {
         warn(
-                "it has skipped offset=" + offset,
+                cause,
+                causeOffset,
                 "only recent skips are noted, and compaction can remove the key's earlier row",
                 "Replay the skipped records or write their keys again");
     }
 
-    private void warn(String cause, String difference, String remedy) {
+    private void warn(String cause, long causeOffset, String difference, String remedy) {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "task {} leaves records of {} out of store {}: {}. Once restored from that topic, the store can differ from its"
+                    "task {} leaves records of {} out of store {}: {}{}. Once restored from that topic, the store can differ from its"
                             + " outputs and the stores behind it, because {}. {}, or run without reuse.ktable.source.topics after a reset"
                             + " (logged once)",
                     context.environment().taskId(),
                     queue.partition(),
                     store,
                     cause,
+                    causeOffset,
                     difference,
                     remedy);
         }

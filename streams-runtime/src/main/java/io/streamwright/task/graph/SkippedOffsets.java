@@ -4,12 +4,14 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
+import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -91,10 +93,22 @@ public final class SkippedOffsets {
         return knownFromOffset > 0 && (!runs.isEmpty() || revision != 0);
     }
 
-    /** Returns whether a store had skipped any record at a commit, or may have. */
-    public static boolean hasSkipsAt(OffsetAndMetadata committed, String store, TopicPartition partition) {
-        SkippedOffsets skipped = read(committed, store, partition);
-        return !skipped.runs.isEmpty() || skipped.mayHaveForgotten();
+    /** Returns the offset below which records may have been passed over without a note. */
+    long knownFromOffset() {
+        return knownFromOffset;
+    }
+
+    /** Returns whether the store has skipped any record, or may have. */
+    boolean hasSkips() {
+        return !runs.isEmpty() || mayHaveForgotten();
+    }
+
+    /** Returns those of some stores that had skipped any record of a partition at a commit, or may have. */
+    public static Stream<String> storesWithSkipsAt(
+            TopicPartition partition, long offset, String metadata, Collection<String> stores) {
+        SavedTimes saved = CommittedTime.decode(metadata).saved();
+        return stores.stream()
+                .filter(store -> read(saved, store, partition, offset).hasSkips());
     }
 
     private static SkippedOffsets read(OffsetAndMetadata committed, String store, TopicPartition partition) {

@@ -103,16 +103,6 @@ public final class StartOffsets {
                 .contains(strategy(partition));
     }
 
-    /** Returns whether this task has chosen to start at an offset, by a policy that passes over old records. */
-    public boolean isMovingStart(TopicPartition partition, long offset) {
-        CompletableFuture<Long> start = chosen.get(partition);
-        return isMoving(partition)
-                && start != null
-                && start.isDone()
-                && !start.isCompletedExceptionally()
-                && start.join() == offset;
-    }
-
     /** Returns whether the partition has an explicit reset policy other than none. */
     public boolean isChosen(TopicPartition partition) {
         return resets.containsKey(partition) && strategy(partition) != AutoOffsetReset.Strategy.NONE;
