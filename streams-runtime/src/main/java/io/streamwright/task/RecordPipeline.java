@@ -359,7 +359,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether something has changed outside a transaction, which the task must commit before it closes. */
     boolean needsLastCommit() {
-        return hasInitWrites || time.hasMovedOffsets();
+        return commitsStart || hasInitWrites || time.hasMovedOffsets();
     }
 
     @Override
@@ -390,6 +390,7 @@ final class RecordPipeline implements TransactionParticipant {
         context.rollback().sealed();
         queues.all().forEach(InputQueue::sealed);
         context.transactionBeginsAt(nextOffsets);
+        commitsStart = false;
         hasInitWrites = false;
     }
 
@@ -480,13 +481,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- status
 
-    /** Returns whether no queued record, chosen start offset, write of {@code init} or advance of time waits for a transaction. */
+    /** Returns whether no queued record, write of {@code init} or advance of time waits for a transaction. */
     boolean isSettled() {
-        return queues.nonEmptyCount() == 0
-                && !commitsStart
-                && !hasInitWrites
-                && time.isSettled()
-                && !sources.oweResults();
+        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled() && !sources.oweResults();
     }
 
     long commits() {
