@@ -109,13 +109,27 @@ final class ReplayHistoryTest {
     @Test
     void commandIsToldNoTopicIds_recordThatFailsAfterARestoreIsReplayed() throws InterruptedException {
         play(false, "save restore fail fix");
-        var user = new RestrictedLog();
-        user.hasTopicIds = false;
 
-        DeadLetterQueue.of(app.settings, user.around(Logs.installed())).replay(any -> true);
+        queueWithoutTopicIds().accepting("lost-history").replay(any -> true);
         app.run();
 
         assertThat(app.sum()).isEqualTo(111);
+    }
+
+    @Test
+    void commandIsToldNoTopicIds_asksWhetherAnotherToolHasReset() throws InterruptedException {
+        play(false, "fail fix resetWithoutEntry run");
+
+        assertThatThrownBy(() -> queueWithoutTopicIds().replay(any -> true)).hasMessageContaining("lost-history");
+        app.run();
+
+        assertThat(app.sum()).isEqualTo(111);
+    }
+
+    private DeadLetterQueue queueWithoutTopicIds() {
+        var user = new RestrictedLog();
+        user.hasTopicIds = false;
+        return DeadLetterQueue.of(app.settings, user.around(Logs.installed()));
     }
 
     @Test

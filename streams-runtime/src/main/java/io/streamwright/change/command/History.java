@@ -150,6 +150,13 @@ public final class History {
             return Optional.of("some records failed before topic " + topic()
                     + " was deleted with the history in it, as by Kafka's reset tool");
         }
+        if (id.isEmpty()
+                && isNamedBy(headers)
+                && !headers.text(DeadLetterHeaders.DEPLOYMENT).isEmpty()) {
+            return Optional.of(
+                    "the cluster does not tell the id of topic " + topic()
+                            + ", so it is unknown whether some records failed before that topic was deleted, as by Kafka's reset tool");
+        }
         if (!isOrderedByCuts(headers, topic)) {
             return Optional.of(
                     "some dead letters do not show whether they precede a restored savepoint, which was taken while the application ran"
@@ -176,9 +183,11 @@ public final class History {
 
     private boolean isNamedBy(DeadLetterHeaders headers) {
         String named = headers.text(DeadLetterHeaders.DEPLOYMENT);
+        boolean hasRecords = end > FIRST_POSITION;
         // An id that the log does not tell is no other id, but a topic without records has no history to be named.
-        return (end > FIRST_POSITION ? Origin.mayBeSame(named, id) : named.isEmpty() || named.equals(id))
-                && FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) <= end;
+        boolean namesTopic = hasRecords ? Origin.mayBeSame(named, id) : named.isEmpty() || named.equals(id);
+        boolean hasNamedOffset = FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) <= end;
+        return namesTopic && hasNamedOffset;
     }
 
     /** Returns the position of a dead letter; the earliest possible one unless it {@link #isOrdered}. */
