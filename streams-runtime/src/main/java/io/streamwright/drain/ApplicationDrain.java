@@ -10,14 +10,12 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
-import io.streamwright.log.client.LogInUseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,12 +95,7 @@ public final class ApplicationDrain {
     }
 
     private void requireRunning(StoppedApplication application) {
-        try {
-            application.log().join(application.id()).close();
-        } catch (GroupMaxSizeReachedException running) {
-            return;
-        } catch (LogInUseException byAnyApplication) {
-            KnownIds.require(application, settings.bootstrapServers(), "drained");
+        if (application.isRunning()) {
             return;
         }
         KnownIds.require(application, settings.bootstrapServers(), "drained");

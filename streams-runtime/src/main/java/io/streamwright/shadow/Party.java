@@ -14,7 +14,6 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
@@ -150,9 +149,7 @@ final class Party implements AutoCloseable {
     }
 
     boolean isRunning() {
-        try (GroupMembership alone = application.joinIfStopped()) {
-            return alone == null;
-        }
+        return application.isRunning();
     }
 
     DrainRun drain() {

@@ -19,6 +19,7 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -238,6 +239,19 @@ final class DrainTest {
         harness.runToEnd(builder.build());
 
         assertThatThrownBy(() -> tool().drain(LONG)).hasMessageContaining("no instance of application app runs");
+    }
+
+    @Test
+    void anotherProcessHasTheEmbeddedLog_stoppedApplicationIsRefused() throws InterruptedException {
+        builder.stream("in").to("out");
+        harness.write("in", "ann", "x");
+        harness.runToEnd(builder.build());
+        var command = new RestrictedLog();
+        command.isOpenElsewhere = true;
+
+        assertThatThrownBy(() -> ApplicationDrain.of(settings, command.around(Logs.installed()))
+                        .drain(LONG))
+                .hasMessageContaining("no instance of application app runs");
     }
 
     private KStream<String, String> call(KStream<String, String> records) {

@@ -16,6 +16,8 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueMapper;
+import io.streamwright.log.Logs;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -101,6 +103,22 @@ final class SwitchTest {
         harness.runToEnd(passing(), "application.id", "next");
         assertThat(values("out")).hasSize(written.size() + 2).contains("with the setting", "without it");
         assertThat(tool().run(AppHarness.LONG)).isFalse();
+    }
+
+    @Test
+    void anotherProcessRunsOnlyTheShadowOnTheEmbeddedLog_isRefusedUntilTheOriginalRuns() throws InterruptedException {
+        harness.write("in", "a", "first");
+        harness.runToEnd(passing());
+        start(passing(), SHADOW);
+        awaitValues("next-streamwright-shadow-out-copy", "first");
+        var command = new RestrictedLog();
+        command.isOpenElsewhere = true;
+        ShadowSwitch tool = ShadowSwitch.of(harness.settings(SHADOW), command.around(Logs.installed()));
+
+        assertThatThrownBy(tool::plan).hasMessageContaining("no instance of application app runs");
+
+        assertThat(start(passing()).awaitCaughtUp(AppHarness.LONG)).isTrue();
+        assertThat(tool.run(AppHarness.LONG)).isTrue();
     }
 
     @ParameterizedTest

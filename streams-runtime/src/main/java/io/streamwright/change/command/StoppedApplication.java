@@ -152,6 +152,18 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
         }
     }
 
+    /** Returns whether an instance or another command is in the group. */
+    public boolean isRunning() {
+        try {
+            log.join(id).close();
+            return false;
+        } catch (GroupMaxSizeReachedException running) {
+            return true;
+        } catch (LogInUseException byAnyApplication) {
+            return log.topics().hasMembers(id);
+        }
+    }
+
     public Map<TopicPartition, OffsetAndMetadata> offsets() {
         return log.topics().lastCommittedOffsets(id);
     }

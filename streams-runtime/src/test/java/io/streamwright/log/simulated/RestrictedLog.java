@@ -18,6 +18,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogInUseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -66,6 +68,9 @@ public final class RestrictedLog {
 
     /** Applies to topics without a {@code message.timestamp.before.max.ms} of their own. */
     public long oldestTimestampMs;
+
+    /** Whether this is an embedded log that another process has open, so that no group can be joined. */
+    public boolean isOpenElsewhere;
 
     public Runnable beforeEachChange = () -> {};
 
@@ -103,6 +108,12 @@ public final class RestrictedLog {
             case "topics" -> topics;
             case "forBookkeeping" -> around((LogClient) call.get());
             case "openReader" -> around((LogReader) call.get());
+            case "join" -> {
+                if (isOpenElsewhere) {
+                    throw new LogInUseException(new InvalidConfigurationException("in use by another process"));
+                }
+                yield call.get();
+            }
             case "openWriter" -> {
                 topics.checkWriter(((WriterOptions) arguments[0]).transactionalId());
                 yield around((TransactionalWriter) call.get(), log.topics());

@@ -183,7 +183,8 @@ public final class SharedDirectory implements AutoCloseable {
 
     private synchronized void handOver() {
         if (pins > 0) {
-            throw refusal("runs an application on it. Stop that process, or use another log");
+            throw refusal(
+                    "runs an application on it. Stop that process, or use another log. Applications that share a log, such as a shadow and its original, must run in one process");
         }
         if (ownership != null && !ownership.transactions().drain(HAND_OVER_TIMEOUT)) {
             throw refusal("is in a transaction or backup. Try again when that has finished");
