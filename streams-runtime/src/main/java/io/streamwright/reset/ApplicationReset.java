@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Resets a stopped application, like {@code kafka-streams-application-reset.sh}: sets its committed input offsets and
  * deletes its internal topics and its state on this machine. Immutable.
  *
- * <p>Output topics are kept. On other machines, call {@code StreamsApp.cleanUp()} or delete the state directory before
- * the next start.
+ * <p>Output topics are kept. Instances on other machines rebuild their logged stores by themselves. A warning names any store
+ * that needs {@code StreamsApp.cleanUp()} there.
  */
 public final class ApplicationReset {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReset.class);

@@ -213,6 +213,19 @@ final class RestrictedRepairTest {
     }
 
     @Test
+    void clusterDoesNotTellThatAnInputCannotBeRead_resetChangesNothing() throws InterruptedException {
+        pay(1);
+        Set<String> topics = harness.log().topics().names();
+        user.tellsOperations = false;
+        user.without("in"::equals, READ);
+
+        assertThatThrownBy(() -> run(reset())).hasMessageContaining("lacks READ on topic in");
+
+        assertThat(harness.log().topics().names()).isEqualTo(topics);
+        assertThat(pay(10)).containsOnly(11L);
+    }
+
+    @Test
     void resetIsKilled_applicationThatSeesOnlyItsOwnTopicsRefusesToStart() throws InterruptedException {
         pay(1);
         user.beforeEachChange = () -> checkState(harness.log().topics().names().contains(CHANGELOG), "killed");

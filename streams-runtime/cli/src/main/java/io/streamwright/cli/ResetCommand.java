@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
         header = "Resets the offsets, internal topics and local state of a stopped application.",
         description = {
             "A position such as --to-earliest moves the offsets of the --input-topics, or of all inputs if none is given.",
-            "Without either, the offsets are kept. Output topics are kept, and so is state on other machines: delete that",
-            "before the next start. Try --dry-run first."
+            "Without either, the offsets are kept. Output topics are kept. Instances on other machines rebuild their logged",
+            "stores by themselves; a warning names any store that needs cleanUp() there. Try --dry-run first."
         })
 public class ResetCommand implements Runnable {
     private final StandardStreams streams;
