@@ -357,6 +357,11 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- commit
 
+    /** Returns whether the task has chosen start offsets that no commit has yet. */
+    boolean commitsStart() {
+        return commitsStart;
+    }
+
     /** Returns whether something has changed outside a transaction, which the task must commit before it closes. */
     boolean needsLastCommit() {
         return commitsStart || hasInitWrites || time.hasMovedOffsets();
@@ -481,9 +486,13 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- status
 
-    /** Returns whether no queued record, write of {@code init} or advance of time waits for a transaction. */
+    /** Returns whether no queued record, chosen start offset, write of {@code init} or advance of time waits for a transaction. */
     boolean isSettled() {
-        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled() && !sources.oweResults();
+        return queues.nonEmptyCount() == 0
+                && !commitsStart
+                && !hasInitWrites
+                && time.isSettled()
+                && !sources.oweResults();
     }
 
     long commits() {

@@ -19,6 +19,7 @@ import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskWatch;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.LogCallFailedException;
@@ -90,6 +91,7 @@ public final class Task {
     private boolean closeRequested;
 
     private long closingSinceMs = NEVER;
+    private boolean hasTriedLastCommit;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
@@ -203,6 +205,10 @@ public final class Task {
         }
         intake.inputs().skipGaps();
         if (!pipeline.hasWork(nowMs) || orders.holdsRecords()) {
+            if (pipeline.commitsStart() && orders.holds(Hold.RECORDS) && transaction.isIdle()) {
+                transaction.open(nowMs); // a pause can outlast the process
+                return true;
+            }
             if (transaction.isOpen() && orders.isAwaited(nowMs)) {
                 context.requestCommit();
                 return commitIfFull(nowMs);
@@ -455,12 +461,19 @@ public final class Task {
         if (transaction.isEndingBy(latestRetryMs(nowMs))) {
             return transaction.step(nowMs);
         }
-        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit()) {
+        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit() && !hasTriedLastCommit) {
+            hasTriedLastCommit = true; // a rewind makes it necessary again
             transaction.open(nowMs);
         }
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
             transaction.commit(nowMs);
         } else {
+            if (pipeline.commitsStart()) {
+                LOG.warn(
+                        "task {} closes without having committed its start offsets, so the next start chooses them again."
+                                + " With auto.offset.reset=latest or by_duration, that passes over the records in between",
+                        id);
+            }
             drop();
         }
         return true;

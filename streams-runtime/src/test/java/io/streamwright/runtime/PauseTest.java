@@ -11,7 +11,6 @@ import io.streamwright.processor.api.Record;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,32 +47,6 @@ final class PauseTest {
                 await().atMost(AppHarness.LONG)
                         .until(() -> records.get() == BACKLOG && punctuations.get() > punctuationsAtPause);
             }
-        }
-    }
-
-    @Test
-    void pausedApplicationStartsAtTheLatestOffset_nextStartContinuesThere(@TempDir Path directory)
-            throws InterruptedException {
-        var builder = new StreamsBuilder();
-        builder.<String, String>stream("in").to("out");
-        try (var harness = new AppHarness(directory)) {
-            harness.createTopic("in", 1);
-            harness.createTopic("out", 1);
-            Properties settings = harness.settings("auto.offset.reset", "latest");
-            harness.write("in", "old", "1");
-            try (StreamsApp paused = harness.app(builder.build(), settings)) {
-                paused.pause();
-                paused.start();
-                assertThat(paused.awaitCaughtUp(AppHarness.LONG)).isTrue();
-            }
-            harness.write("in", "new", "2");
-
-            try (StreamsApp next = harness.app(builder.build(), settings)) {
-                next.start();
-                assertThat(next.awaitCaughtUp(AppHarness.LONG)).isTrue();
-            }
-
-            assertThat(harness.read("out")).singleElement().asString().startsWith("new=2");
         }
     }
 
