@@ -38,7 +38,11 @@ public final class EndCheck {
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             // All instances see the end at once, and their writers fence each other.
             checksToSkip = jitter.spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
-            LOG.info("the end of {} is checked again later: {}", work, failure.toString());
+            if (failures == 1) {
+                LOG.debug("the end of {} is checked again soon", work, failure);
+            } else {
+                LOG.info("the end of {} is checked again later: {}", work, failure.toString());
+            }
         } finally {
             isChecking.set(false);
         }
