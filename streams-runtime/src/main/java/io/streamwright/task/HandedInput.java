@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class HandedInput implements TransactionalState {
     private final List<Feed> feeds = new ArrayList<>();
     private final Map<Offer, Integer> taken = new HashMap<>();
 
+    private Set<Offer> sealedOffers = Set.of();
     private long sealedRecords;
 
     /** The number of bundles in a row in which records were left over. */
@@ -54,7 +56,7 @@ public final class HandedInput implements TransactionalState {
     /** Lets a new task take offers. Its writer must be an {@link Offer.Reader}. */
     public static HandedInput attachTo(Task task) {
         var handed = new HandedInput(task);
-        task.addUncommittedInput(handed, handed::isUncommitted);
+        task.addUncommittedInput(handed, handed::isUncommitted, handed::isInTopicToo);
         return handed;
     }
 
@@ -118,6 +120,11 @@ public final class HandedInput implements TransactionalState {
         return !taken.isEmpty() || sealedRecords > 0;
     }
 
+    /** Returns whether records that the task has taken may also come from its topics. Its commit is then going to be refused. */
+    private boolean isInTopicToo() {
+        return isUncommitted() && Iterables.any(Iterables.concat(taken.keySet(), sealedOffers), Offer::isSentWhole);
+    }
+
     private void pause() {
         misses = 0;
         pauseBundles = nextPauseBundles;
@@ -129,6 +136,7 @@ public final class HandedInput implements TransactionalState {
         stop();
         if (!taken.isEmpty()) {
             writer.addTaken(taken);
+            sealedOffers = Set.copyOf(taken.keySet());
             sealedRecords =
                     taken.values().stream().mapToLong(Integer::longValue).sum();
             taken.clear();
@@ -139,6 +147,7 @@ public final class HandedInput implements TransactionalState {
     public void committed() {
         if (sealedRecords > 0) {
             inputs.countHandedRecords(sealedRecords);
+            sealedOffers = Set.of();
             sealedRecords = 0;
             nextPauseBundles = Math.max(MIN_PAUSE_BUNDLES, nextPauseBundles - (misses == 0 ? 1 : 0));
         }
@@ -151,6 +160,7 @@ public final class HandedInput implements TransactionalState {
         }
         stop();
         taken.clear();
+        sealedOffers = Set.of();
         sealedRecords = 0;
     }
 

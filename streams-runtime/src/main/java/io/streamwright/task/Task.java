@@ -92,6 +92,7 @@ public final class Task {
 
     private long closingSinceMs = NEVER;
     private boolean hasTriedLastCommit;
+    private BooleanSupplier awaitsRewind = () -> false;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
 
@@ -229,7 +230,8 @@ public final class Task {
     }
 
     private boolean mayProcess() {
-        return transaction.isReady() || (transaction.isCommitting() && !budget.isFull() && budget.mayRiskRewind());
+        return (transaction.isReady() || (transaction.isCommitting() && !budget.isFull() && budget.mayRiskRewind()))
+                && !awaitsRewind.getAsBoolean();
     }
 
     /** Commits the open transaction if it has reached a size limit or a commit was requested. Returns whether it did. */
@@ -262,8 +264,11 @@ public final class Task {
      * Adds a source of records whose writers have not committed yet.
      *
      * @param isInUse whether the task's uncommitted work rests on such records, so that a failing one must not reach a handler yet
+     * @param isRepeated whether those records may come from a topic too. The task then processes nothing until it has rewound, because
+     *     it would take them twice, and report some as late
      */
-    void addUncommittedInput(TransactionalState source, BooleanSupplier isInUse) {
+    void addUncommittedInput(TransactionalState source, BooleanSupplier isInUse, BooleanSupplier isRepeated) {
+        awaitsRewind = isRepeated;
         context.rollback().register(source);
         faults.postponeWhile(isInUse);
     }

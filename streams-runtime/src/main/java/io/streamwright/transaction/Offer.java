@@ -25,6 +25,9 @@ public interface Offer {
     /** Returns up to {@code maxRecords} from an index on; none once the writer's commit has ended. */
     List<LogRecord> read(int first, int maxRecords);
 
+    /** Returns whether the writer's commit was last sent with all records, which may thus be in the topic. Set before it commits. */
+    boolean isSentWhole();
+
     /** The {@link TaskWriter} of a task that may take offers. */
     interface Reader {
         /** Says how many records of each offer the sealed transaction has processed. Its offset metadata must count them too. */

@@ -24,9 +24,11 @@ import io.streamwright.testing.TestRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -59,6 +61,7 @@ final class HandOverTest {
     private SimulatedApp app;
     private long lastNumber;
     private long writerCalls;
+    private long repeatedWithoutRewind;
     private long failingNumber = NONE;
     private LongPredicate readerCommitsAt = number -> false;
     private Runnable inReader = () -> {};
@@ -318,6 +321,9 @@ final class HandOverTest {
                 .collect(Collectors.groupingBy(
                         TestRecord::key, Collectors.mapping(TestRecord::value, Collectors.toList())));
         assertThat(bySeries.values()).hasSize(SERIES).containsOnly(Longs.asList(sums));
+        assertThat(repeatedWithoutRewind)
+                .as("records that a reader got twice without a rewind")
+                .isZero();
     }
 
     private long recordsInTopics() {
@@ -344,8 +350,11 @@ final class HandOverTest {
     }
 
     private final class Reader extends ContextualFixedKeyProcessor<String, Long, Long> {
+        private final Set<String> seen = new HashSet<>(); // a rewind creates a new processor
+
         @Override
         public void process(FixedKeyRecord<String, Long> record) {
+            repeatedWithoutRewind += seen.add(record.key() + record.value()) ? 0 : 1;
             inReader.run();
             checkArgument(record.value() != failingNumber, "a bad number");
             context().forward(record);

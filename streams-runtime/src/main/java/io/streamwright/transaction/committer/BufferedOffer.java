@@ -26,6 +26,7 @@ final class BufferedOffer implements Offer {
     private long afterOffset;
     private List<byte[]> chunks = List.of();
     private boolean isAccepted;
+    private boolean isSent;
     private int leftOut;
 
     BufferedOffer(TopicPartition partition, long firstTimestamp) {
@@ -89,7 +90,13 @@ final class BufferedOffer implements Offer {
     }
 
     synchronized void sentWithout(int records) {
+        isSent = true;
         leftOut = records;
+    }
+
+    @Override
+    public synchronized boolean isSentWhole() {
+        return isSent && leftOut == 0;
     }
 
     /** Returns the part of the records that the reader has managed to take; empty if it has not tried. */
