@@ -104,6 +104,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     private boolean commitsStart;
 
+    /** Whether no commit of the chosen start offsets has succeeded yet. */
+    private boolean lacksStart;
+
     RecordPipeline(
             TaskContext context,
             ProcessorGraph graph,
@@ -362,6 +365,10 @@ final class RecordPipeline implements TransactionParticipant {
         return commitsStart;
     }
 
+    boolean lacksStart() {
+        return lacksStart;
+    }
+
     /** Returns whether something has changed outside a transaction, which the task must commit before it closes. */
     boolean needsLastCommit() {
         return commitsStart || hasInitWrites || time.hasMovedOffsets();
@@ -402,6 +409,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public boolean committed() {
         commits++;
+        lacksStart = false;
         context.rollback().committed();
         return !offsets.anyKeeper(OffsetKeeper::wasStalled);
     }
@@ -479,7 +487,8 @@ final class RecordPipeline implements TransactionParticipant {
         context.cursor().moveTo(null); // the processors have closed
         feeds.close(); // restoration has finished
         context.rollback().rewound();
-        commitsStart |= offsets.rewind(committed, graph::init);
+        lacksStart = offsets.rewind(committed, graph::init);
+        commitsStart = lacksStart;
         hasInitWrites = context.hasWrites();
         sources.chooseExclusive();
     }

@@ -208,7 +208,8 @@ public final class Task {
         if (!pipeline.hasWork(nowMs) || orders.holdsRecords()) {
             if (pipeline.commitsStart() && orders.holds(Hold.RECORDS) && transaction.isIdle()) {
                 transaction.open(nowMs); // a pause can outlast the process
-                return true;
+                context.requestCommit();
+                return commitIfFull(nowMs);
             }
             if (transaction.isOpen() && orders.isAwaited(nowMs)) {
                 context.requestCommit();
@@ -473,7 +474,7 @@ public final class Task {
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
             transaction.commit(nowMs);
         } else {
-            if (pipeline.commitsStart()) {
+            if (pipeline.lacksStart()) {
                 LOG.warn(
                         "task {} closes without having committed its start offsets, so the next start chooses them again."
                                 + " With auto.offset.reset=latest or by_duration, that passes over the records in between",

@@ -45,6 +45,8 @@ final class LatestOffsetTest {
 
     @Test
     void applicationIsPaused_commitsItsStartBeforeItCountsAsCaughtUp() throws InterruptedException {
+        settings.put("commit.interval.ms", "120000");
+        settings.put("producer.transaction.timeout.ms", "600000");
         try (StreamsApp app = harness.app(passing(), settings)) {
             app.pause();
             app.start();
@@ -57,29 +59,36 @@ final class LatestOffsetTest {
 
     @Test
     void firstCommitFails_closeCommitsTheStart() throws InterruptedException {
-        assertThat(warningsOfCloseAfter(failingCommits(1))).isEmpty();
+        assertThat(warningsOfCloseAfter(failingCommits(1, ErrorCategory.ABORTABLE)))
+                .isEmpty();
 
         assertThatNextStartGetsANewRecord();
     }
 
     @Test
     void allCommitsFail_closeTriesOnceAndWarns() {
-        Fault fault = failingCommits(1_000);
+        Fault fault = failingCommits(1_000, ErrorCategory.ABORTABLE);
 
         assertThat(warningsOfCloseAfter(fault)).singleElement().asString().contains("start offsets");
         assertThat(fault.fired()).isEqualTo(2);
     }
 
-    private Fault failingCommits(int times) {
-        return log.at(LogCall.COMMIT)
-                .ofWriter("app-0_0")
-                .times(times)
-                .fail(() -> ErrorCategory.ABORTABLE.exception("test", null));
+    @Test
+    void commitWaitsForItsRetry_closeGivesUpAndWarns() {
+        Fault fault = failingCommits(1_000, ErrorCategory.PRODUCER_RETRIABLE);
+
+        assertThat(warningsOfCloseAfter(fault)).singleElement().asString().contains("start offsets");
+    }
+
+    private Fault failingCommits(int times, ErrorCategory category) {
+        return log.at(LogCall.COMMIT).ofWriter("app-0_0").times(times).fail(() -> category.exception("test", null));
     }
 
     private List<String> warningsOfCloseAfter(Fault fault) {
-        TransactionErrorHandler patient =
-                error -> TransactionErrorResponse.abortAndRewind().withBackoff(Duration.ofHours(1));
+        TransactionErrorHandler patient = error -> (error.category() == ErrorCategory.ABORTABLE
+                        ? TransactionErrorResponse.abortAndRewind()
+                        : TransactionErrorResponse.retry())
+                .withBackoff(Duration.ofHours(1));
         settings.put("transaction.error.handler", patient);
         try (StreamsApp app = harness.app(passing(), settings)) {
             app.start();
