@@ -31,6 +31,9 @@ final class TransactionAudit {
     static final String OFFSETS = "committed offsets never go back";
     static final String WATERMARKS = "committed watermarks never go back";
 
+    /** A sink's task may still be committing when its database is complete. This is far less than any timeout or repair takes. */
+    private static final long COMMIT_IN_FLIGHT_MS = 100;
+
     /** The manual gives instances about a minute to notice a skipped marker in the deployment topic. */
     private static final long DEPLOYMENT_REPAIR_MS = 70_000;
 
@@ -163,12 +166,16 @@ final class TransactionAudit {
         if (!isStable(DeploymentTopic.partitionOf(app.id()))) {
             app.runFor(DEPLOYMENT_REPAIR_MS);
         }
+        Map<Partition, Long> ends = Maps.toMap(app.cluster().partitions(), Partition::endOffset);
+        if (ends.entrySet().stream().anyMatch(end -> end.getKey().stableOffset() < end.getValue())) {
+            app.runFor(COMMIT_IN_FLIGHT_MS);
+        }
         checkMarkers();
-        for (Partition partition : app.cluster().partitions()) {
-            if (partition.stableOffset() < partition.endOffset()) {
+        ends.forEach((partition, end) -> {
+            if (partition.stableOffset() < end) {
                 throw new Violation(MARKERS, partition + " has no marker for offset " + partition.stableOffset());
             }
-        }
+        });
     }
 
     private boolean isStable(TopicPartition name) {
