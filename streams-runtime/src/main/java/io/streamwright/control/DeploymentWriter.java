@@ -40,9 +40,9 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
         });
     }
 
-    /** Like {@link #update}, but fences no instance if the change makes no difference. */
+    /** Like {@link #update}, but writes nothing if the change makes no difference. */
     public void updateIfNeeded(UnaryOperator<Deployment> change) {
-        Deployment seen = topic.read().deployment();
+        Deployment seen = readSettled();
         if (!change.apply(seen).equals(seen)) {
             update(change);
         }
@@ -69,6 +69,12 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
 
     private static boolean differForTasks(Deployment one, Deployment other) {
         return !one.fill().equals(other.fill()) || !one.corrections().equals(other.corrections());
+    }
+
+    /** Reads the record for a decision that nothing is to be done. An open transaction could hide that work, so it is {@linkplain #settle ended} first. */
+    public Deployment readSettled() {
+        settle();
+        return topic.read().deployment();
     }
 
     /** Ends the last transaction of an instance if it is open, so that a change is not based on an outdated record. */

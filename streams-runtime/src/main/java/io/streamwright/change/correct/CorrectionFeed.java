@@ -169,7 +169,7 @@ public final class CorrectionFeed {
     }
 
     private boolean isRecorded() {
-        return !writer.topic().read().deployment().corrections().isEmpty();
+        return !writer.readSettled().corrections().isEmpty();
     }
 
     /** Starts a check for the end of the corrections, if there are any. Call it periodically. */

@@ -60,7 +60,7 @@ public final class FillEnd {
         if (!transit.advance(offsets, existing, topics) || !offsets.isFinished(own, existing)) {
             return;
         }
-        Deployment before = writer.topic().read().deployment();
+        Deployment before = writer.readSettled();
         if (before.fill().filter(entry -> entry.fill().equals(own.fill())).isPresent()) {
             writer.replace(before, before.withoutFill());
         }
