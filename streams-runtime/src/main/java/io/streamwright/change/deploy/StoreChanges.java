@@ -109,13 +109,38 @@ record StoreChanges(
     /** Returns whether a store that this deployment removes may have been the same operator's. */
     boolean mayReplaceAnother(String store, Ancestry ancestry) {
         StoreRecord next = Objects.requireNonNull(now.get(store));
-        return removed().values().stream()
+        return Maps.filterKeys(removed(), old -> !hasOtherSuccessor(old, store)).values().stream()
                 .filter(old -> !Collections.disjoint(old.sources(), next.sources()))
                 .anyMatch(old -> Ancestry.in(old)
                         .map(its -> its.operators().equals(ancestry.operators())
                                 && !(haveOtherTables(its, ancestry)
                                         && Collections.disjoint(old.outputs(), next.outputs())))
                         .orElseGet(() -> InputReaders.areOfEarlierRelease(before))); // otherwise no table has fed it
+    }
+
+    /** Returns whether a new store with the same operators writes outputs of a removed one, and a given store feeds nothing that it has fed. */
+    private boolean hasOtherSuccessor(String removed, String store) {
+        StoreRecord old = Objects.requireNonNull(before.get(removed));
+        Optional<String> operators = Ancestry.in(old).map(Ancestry::operators);
+        Set<String> successors = Maps.filterValues(
+                        now,
+                        next -> !Collections.disjoint(old.outputs(), next.outputs())
+                                && Ancestry.in(next).map(Ancestry::operators).equals(operators))
+                .keySet();
+        return operators.isPresent()
+                && successors.stream().anyMatch(this::isNew)
+                && Collections.disjoint(
+                        old.outputs(), Objects.requireNonNull(now.get(store)).outputs())
+                && Collections.disjoint(storesBehind(removed, before), storesBehind(store, now));
+    }
+
+    private static Set<String> storesBehind(String store, Map<String, StoreRecord> records) {
+        return Maps.filterValues(
+                        records,
+                        other -> Ancestry.in(other)
+                                .filter(its -> its.stores().contains(store))
+                                .isPresent())
+                .keySet();
     }
 
     /** Returns whether only one of two tables derives from a store that this deployment keeps. */

@@ -208,6 +208,7 @@ final class BatchOracleTest {
         "a move follows the expiry of an unread tombstone, 362550543",
         "a rejected transaction parts a reader from the writer that has handed it records, 22801790",
         "a missing marker hides the fill from the check for its end, 23000050",
+        "a join gains a store while a like join of the same tables is renamed, 23200530",
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
             String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
