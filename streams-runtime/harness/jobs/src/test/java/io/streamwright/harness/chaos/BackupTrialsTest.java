@@ -50,6 +50,7 @@ final class BackupTrialsTest {
     private static final String ID = CounterProcesses.ID;
     private static final Duration COMPARISON = Duration.ofSeconds(20);
     private static final int SAVEPOINTS = Integer.getInteger("savepoints", 10);
+    private static final int MAX_ATTEMPTS = 10;
     private static final List<Integer> SIZES = List.of(100_000, Integer.getInteger("rows", 10_000_000));
 
     // The numbers of the savepoints that are disturbed.
@@ -96,16 +97,7 @@ final class BackupTrialsTest {
 
         List<Savepoint> savepoints = new ArrayList<>();
         for (int number = 1; number <= SAVEPOINTS; number++) {
-            long compacted = compactedOffsets();
-            long purged = purgedOffsets();
-            savepoints.add(save(number));
-            compacted = compactedOffsets() - compacted;
-            purged = purgedOffsets() - purged;
-            report(
-                    "savepoint %d: longest silence %,d ms; meanwhile %,d offsets were compacted and %,d purged",
-                    number, watch.awaitOutput().toMillis(), compacted, purged);
-            assertThat(List.of(compacted, purged)).allMatch(offsets -> offsets > 0);
-            awaitBothInstances();
+            savepoints.addAll(saveUntilCompactedAndPurgedMeanwhile(number));
         }
         Map<String, String> expected = feed.finish();
         producer.flush();
@@ -194,12 +186,32 @@ final class BackupTrialsTest {
         watch.awaitOutput();
     }
 
-    private Savepoint save(int number) throws Exception {
+    /** Returns all attempts. A savepoint can fall between two runs of the broker's cleaner, and then the trial is repeated. */
+    private List<Savepoint> saveUntilCompactedAndPurgedMeanwhile(int number) throws Exception {
+        List<Savepoint> attempts = new ArrayList<>();
+        while (attempts.size() < MAX_ATTEMPTS) {
+            long compacted = compactedOffsets();
+            long purged = purgedOffsets();
+            attempts.add(save(number, directory.resolve("savepoint-" + number + "-" + (attempts.size() + 1))));
+            compacted = compactedOffsets() - compacted;
+            purged = purgedOffsets() - purged;
+            report(
+                    "savepoint %d: longest silence %,d ms; meanwhile %,d offsets were compacted and %,d purged",
+                    number, watch.awaitOutput().toMillis(), compacted, purged);
+            awaitBothInstances();
+            if (compacted > 0 && purged > 0) {
+                return attempts;
+            }
+        }
+        throw new AssertionError("no attempt at savepoint " + number + " met both a compaction and a purge");
+    }
+
+    private Savepoint save(int number, Path target) throws Exception {
         Optional<String> formerPause = processes.instance(0).lastReport();
         CompletableFuture<Savepoint> saving =
                 CompletableFuture.supplyAsync(() -> Savepoints.of(processes.settings(ID, "command"))
                         .withProgress(line -> report("  %s", line))
-                        .create(directory.resolve("savepoint-" + number)));
+                        .create(target));
         if (number == KILLED_IN_PAUSE || number == RESTARTED_IN_PAUSE) {
             Awaitility.await()
                     .pollInSameThread()
