@@ -102,6 +102,7 @@ final class RecordPipeline implements TransactionParticipant {
     /** Whether processors wrote to stores in {@code init}, and no transaction was opened since. */
     private boolean hasInitWrites;
 
+    /** Whether the next transaction must be committed at once, for the chosen start offsets. */
     private boolean commitsStart;
 
     /** Whether no commit of the chosen start offsets has succeeded yet. */
@@ -360,11 +361,12 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- commit
 
-    /** Returns whether the task has chosen start offsets that no commit has yet. */
+    /** Returns whether the task has chosen start offsets, and has not begun to commit them. */
     boolean commitsStart() {
         return commitsStart;
     }
 
+    /** Returns whether the task has chosen start offsets that no commit has yet. */
     boolean lacksStart() {
         return lacksStart;
     }
