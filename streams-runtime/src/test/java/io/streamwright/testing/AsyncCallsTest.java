@@ -169,6 +169,15 @@ class AsyncCallsTest {
                         .collect(Collectors.groupingBy(Call::idempotencyKey, Collectors.counting()))
                         .values())
                 .containsExactlyInAnyOrder(3L, 3L, 1L, 1L);
+
+        List.copyOf(calls).forEach(call -> call.future.complete(call.idempotencyKey));
+        driver.advanceWallClockTime(Duration.ofSeconds(1));
+        driver.commit();
+
+        assertThat(out.readValuesToList())
+                .as("one result for each call, however often it was made")
+                .hasSize(4)
+                .doesNotHaveDuplicates();
     }
 
     @Test
