@@ -138,7 +138,9 @@ final class SwitchCheck {
 
     private void checkRunning(Party party) {
         if (!party.isRunning()) {
-            check.refuse("no instance of application " + party.id() + " runs, so it cannot be drained. Start it");
+            check.refuse(
+                    "no instance of application " + party.id()
+                            + " runs, so it cannot be drained. Start it; on the embedded log, both versions must run in one process");
             return;
         }
         try {
@@ -205,6 +207,19 @@ final class SwitchCheck {
                 .map(
                         table -> "--correct deletes the keys of " + table
                                 + " that the shadow lacks, also those of other producers. If it has any, stop here and leave it out")
+                .toList();
+    }
+
+    /** Returns the outputs of tables that have rows of the original, and are not corrected. */
+    List<String> uncorrectedTables() {
+        var rows = new TableCheck(
+                shadow,
+                record,
+                original.readImage().deployment(),
+                shadow.readImage().deployment(),
+                check);
+        return Sets.difference(outputs, tables).stream()
+                .filter(output -> rows.isTable(output) && !shadow.isUnwritten(output))
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package io.streamwright.shadow;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -40,7 +39,9 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     List<String> plan() {
         DeploymentImage own = shadow.readImage();
         if (isFinished(own)) {
-            return List.of("application " + shadow.id() + " has taken over already");
+            List<String> lines = new ArrayList<>(warningsAfterTheEnd());
+            lines.add("application " + shadow.id() + " has taken over already");
+            return lines;
         }
         SwitchCheck check = check();
         check.requireAccess();
@@ -57,12 +58,17 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         options.tables()
                 .forEach(table -> lines.add("write the rows that differ to " + table + ", at present "
                         + new TableCorrection(shadow, record.beginning(), table).count()));
+        for (String table : check.uncorrectedTables()) {
+            lines.add("keep the original's rows in " + table
+                    + ". If compare shows wrong ones, add --correct now: it works only during the switch");
+        }
         lines.add("let " + shadow.id() + " write " + check.outputs());
         return lines;
     }
 
     boolean run() {
         if (isFinished(shadow.readImage())) {
+            warningsAfterTheEnd().forEach(options.progress());
             return false;
         }
         SwitchCheck check = check();
@@ -70,6 +76,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         DeploymentImage ofOriginal = original.claim();
         DeploymentImage own = shadow.claim();
         if (isFinished(own)) {
+            warningsAfterTheEnd().forEach(options.progress());
             return false;
         }
         Optional<Entry.Retirement> earlier = retirementIn(ofOriginal);
@@ -124,16 +131,29 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
 
     /** Checks the corrections that earlier runs did not have, and returns warnings. */
     private List<String> checkAddedTables(SwitchCheck check, Optional<Entry.Retirement> earlier, DeploymentImage own) {
-        Set<String> added = earlier.map(decided -> Sets.difference(options.tables(), decided.correctedTables())
-                        .immutableCopy())
-                .orElse(ImmutableSet.of());
+        Set<String> added = addedTables(earlier);
         if (own.isLive()) {
-            return added.stream()
-                    .map(table ->
-                            "WARNING: " + TableOutput.warning(table, "an earlier run has let the shadow write it"))
-                    .toList();
+            return tooLateFor(added);
         }
-        return added.isEmpty() ? List.of() : check.beforeCorrecting(added);
+        return added.isEmpty() || earlier.isEmpty() ? List.of() : check.beforeCorrecting(added);
+    }
+
+    /** Names the corrections that a finished switch did not have. Without any, it needs no access to the original. */
+    private List<String> warningsAfterTheEnd() {
+        return options.tables().isEmpty() ? List.of() : tooLateFor(addedTables(retirementIn(original.readImage())));
+    }
+
+    private Set<String> addedTables(Optional<Entry.Retirement> earlier) {
+        return Sets.difference(
+                        options.tables(),
+                        earlier.map(Entry.Retirement::correctedTables).orElse(Set.of()))
+                .immutableCopy();
+    }
+
+    private static List<String> tooLateFor(Set<String> tables) {
+        return tables.stream()
+                .map(table -> TableCheck.uncorrected(table, "an earlier run has let the shadow write it"))
+                .toList();
     }
 
     boolean cancel() {

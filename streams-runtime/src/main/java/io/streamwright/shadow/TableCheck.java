@@ -148,7 +148,12 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     }
 
     static String warningOf(String output, TableCorrection.Differences rows) {
-        return "WARNING: " + TableOutput.warning(output, "it differs from the shadow's copy, with " + rows);
+        return uncorrected(output, "it differs from the shadow's copy, with " + rows);
+    }
+
+    static String uncorrected(String output, String cause) {
+        return "WARNING: " + TableOutput.warning(output, cause)
+                + ". Or run the same code as another shadow, and switch to that with --correct " + output;
     }
 
     static String notCompared(String output, String cause) {

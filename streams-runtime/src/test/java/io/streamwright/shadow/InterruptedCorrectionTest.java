@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks a {@code --correct} that is added when an interrupted switch is repeated. */
+/** Checks a {@code --correct} that is added when a switch is repeated. */
 @Tag("slow")
 final class InterruptedCorrectionTest extends SwitchFixture {
     @Test
@@ -42,6 +42,38 @@ final class InterruptedCorrectionTest extends SwitchFixture {
         run(tool());
 
         assertThat(values("out")).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void correctionIsAddedToAFinishedSwitch_warnsThatItIsTooLate() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in.mapValues(value -> 2 * value)));
+        run(tool());
+        lines.clear();
+        ShadowSwitch late = tool().correcting(Set.of("out"));
+
+        assertThat(late.run(Duration.ofMinutes(1), time())).isFalse();
+
+        assertThat(values("out")).containsExactly(1L);
+        assertThat(lines)
+                .singleElement()
+                .asString()
+                .startsWith("WARNING: output out is not corrected")
+                .contains("another shadow");
+        assertThat(late.plan()).containsAll(lines);
+    }
+
+    @Test
+    void finishedSwitchIsRepeatedWithItsCorrection_warnsOfNothing() {
+        startOriginal(sums(in -> in), 1);
+        startShadow(sums(in -> in.mapValues(value -> 2 * value)));
+        ShadowSwitch correcting = tool().correcting(Set.of("out"));
+        run(correcting);
+        lines.clear();
+
+        assertThat(correcting.run(Duration.ofMinutes(1), time())).isFalse();
+
+        assertThat(lines).isEmpty();
     }
 
     private void interrupt(ShadowSwitch tool, String lastWords) {

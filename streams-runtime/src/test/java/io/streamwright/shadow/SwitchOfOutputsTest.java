@@ -236,6 +236,15 @@ final class SwitchOfOutputsTest extends SwitchFixture {
     }
 
     @Test
+    void dryRun_namesTheTablesThatAreNotCorrected() {
+        startOriginal(sums(in -> in), 111);
+        startShadow(sums(in -> in));
+
+        assertThat(tool().plan()).anyMatch(line -> line.startsWith("keep the original's rows in out."));
+        assertThat(tool().correcting(Set.of("out")).plan()).noneMatch(line -> line.startsWith("keep"));
+    }
+
+    @Test
     void onlyUserCodeGivesOtherRows_warns() {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in.mapValues(value -> 2 * value)));
