@@ -129,6 +129,7 @@ final class RestorePlan {
             new StrandedLetters(manifest, target, isSameLog).lineFor(settings).ifPresent(lines::add);
         }
         lines.addAll(repair.warnings());
+        announceRepeatedResults();
         warnOfIdempotencyKeys();
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
@@ -432,6 +433,19 @@ final class RestorePlan {
     private void skip(String input) {
         inputOffsets.putAll(inputs.skip(input, manifest.deployment()));
         lines.add("skip the records of intermediate topic " + input);
+    }
+
+    private void announceRepeatedResults() {
+        Set<String> readAgain = new TreeSet<>();
+        inventory.inputOffsets().forEach((input, committed) -> {
+            if (inputOffsets.getOrDefault(input, Long.MAX_VALUE) < committed.offset()) {
+                readAgain.add(input.topic());
+            }
+        });
+        if (!readAgain.isEmpty() && !shadow.isShadow()) {
+            lines.add("inputs " + readAgain
+                    + " go back, but outputs do not: their consumers get the results of those records a second time");
+        }
     }
 
     private void askIfUnread(SavedTopic input) {

@@ -99,6 +99,18 @@ final class SavepointTest {
     }
 
     @Test
+    void inputGoesBack_restoreSaysThatResultsRepeat() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        Savepoint saved = save("saved");
+        assertThat(tool().restore(saved, OVERWRITING.dryRun())).noneMatch(line -> line.contains("a second time"));
+        write(harness, 2_000, "ann=d");
+        harness.runToEnd(concatenation());
+
+        assertThat(tool().restore(saved, OVERWRITING))
+                .anyMatch(line -> line.startsWith("inputs [in] go back") && line.endsWith("a second time"));
+    }
+
+    @Test
     void olderSavepointIsRestored_localStateIsRebuiltAndLaterInputIsReadAgain() throws InterruptedException {
         harness.runToEnd(concatenation());
         Savepoint tuesday = save("tuesday");
