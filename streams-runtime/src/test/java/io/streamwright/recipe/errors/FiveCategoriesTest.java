@@ -41,7 +41,7 @@ final class FiveCategoriesTest {
         var settings = new Properties();
         TransactionErrorHandler handler = CategoryTransactionErrorHandler.builder()
                 .on(PRODUCER_RETRIABLE, Rule.answer(retry()).backoff(ofMillis(50), ofSeconds(2)))
-                .on(PRODUCER_REFRESH_RETRIABLE, Rule.answer(retry()))
+                .on(PRODUCER_REFRESH_RETRIABLE, Rule.answer(retry()).backoff(ofMillis(200), ofSeconds(5)))
                 .on(ABORTABLE, Rule.answer(abortAndRewind()).atMost(20))
                 .on(APPLICATION_RECOVERABLE, Rule.answer(abortAndRewind()).atMost(20))
                 .on(INVALID_CONFIGURATION, Rule.answer(shutdownApplication()))
