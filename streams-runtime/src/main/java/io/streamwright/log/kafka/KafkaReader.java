@@ -1,6 +1,7 @@
 package io.streamwright.log.kafka;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
@@ -22,6 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -36,7 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads committed records with a consumer that has no group.
  *
- * <p>Tracks positions itself, because the consumer's may lag behind a seek and querying them can block.
+ * <p><b>Rule: the reader owns the assignment, positions and pauses, and a position advances only when {@link #poll} returns its records.</b>
+ * Each poll first gives them to the consumer, as far as its {@link ConsumerState} requires. So only a poll fails with an error of Kafka,
+ * and repeating it loses no record.
  *
  * <p>Confined to the reading thread, except for {@link #wakeup} and {@link #closeFromOutside}.
  */
@@ -60,21 +64,15 @@ final class KafkaReader implements LogReader {
     private final Set<TopicPartition> paused = new HashSet<>();
     /**
      * The next offset to read in each partition for which {@code seek} was called. Only these are assigned to the
-     * consumer, which would try to reset the offsets of the others.
+     * consumer, which would try to reset the offsets of the others. With the last record's leader epoch, it notices a truncated log.
      */
-    private final Map<TopicPartition, Long> positions = new HashMap<>();
-
-    /**
-     * The partitions with a position that the consumer has yet to be given. It gets them together before it is next
-     * used, because each change of its assignment costs time and a log line in proportion to all partitions.
-     */
-    private final Set<TopicPartition> added = new HashSet<>();
-
+    private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
     /** The assigned partitions from which something was fetched. */
     private final Set<TopicPartition> read = new HashSet<>();
 
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
-    private boolean assignmentChanged;
+    /** What the next poll throws, because the call that met it had a result to return. */
+    private @Nullable RuntimeException deferredFailure;
     // Volatile: set by the owner, read when client instance ids are fetched.
     private volatile boolean running;
     // Volatile: set by the thread that closes the log, read by the owner.
@@ -153,8 +151,7 @@ final class KafkaReader implements LogReader {
         assigned.addAll(partitions);
         paused.retainAll(assigned);
         deletedTopics.forget(Sets.difference(positions.keySet(), assigned));
-        assignmentChanged |= positions.keySet().retainAll(assigned);
-        added.retainAll(assigned);
+        positions.keySet().retainAll(assigned);
         read.retainAll(assigned);
         stableEnds.keySet().retainAll(assigned);
         running = !positions.isEmpty();
@@ -180,12 +177,7 @@ final class KafkaReader implements LogReader {
         if (offset < 0) {
             throw new IllegalArgumentException("negative offset " + offset + " for partition " + partition);
         }
-        if (positions.put(partition, offset) == null) {
-            added.add(partition);
-            assignmentChanged = true;
-        } else if (!added.contains(partition)) {
-            consumers.active().seek(partition, offset);
-        }
+        positions.put(partition, new OffsetAndMetadata(offset));
         running = true;
         if (read.contains(partition)) {
             consumers.requireBusy();
@@ -201,11 +193,11 @@ final class KafkaReader implements LogReader {
     @Override
     public long position(TopicPartition partition) {
         checkOpen();
-        Long position = positions.get(partition);
+        OffsetAndMetadata position = positions.get(partition);
         if (position == null) {
             throw new IllegalStateException("partition " + partition + " has no position: assign it, then seek");
         }
-        return position;
+        return position.offset();
     }
 
     @Override
@@ -213,13 +205,6 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         paused.addAll(partitions);
-        consumer().ifPresent(open -> open.pause(knownToConsumer(partitions)));
-    }
-
-    private Set<TopicPartition> knownToConsumer(Collection<TopicPartition> partitions) {
-        Set<TopicPartition> known = new HashSet<>(partitions);
-        known.removeIf(partition -> !positions.containsKey(partition) || added.contains(partition));
-        return known;
     }
 
     @Override
@@ -227,7 +212,6 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         partitions.forEach(paused::remove);
-        consumer().ifPresent(open -> open.resume(knownToConsumer(partitions)));
         if (!Collections.disjoint(read, partitions)) {
             consumers.requireBusy();
         }
@@ -240,15 +224,17 @@ final class KafkaReader implements LogReader {
             throw new InterruptException("interrupted before reading");
         }
         requirePositions();
-        updateAssignment();
         if (positions.isEmpty()) {
+            deferredFailure = null;
+            consumers.establish(positions, paused); // frees the fetched records
             if (awaitWakeup(timeout) && closed) {
                 close();
             }
             return List.of();
         }
-        deletedTopics.check(positions);
+        deletedTopics.check(Maps.transformValues(positions, OffsetAndMetadata::offset));
         try {
+            throwDeferredFailure();
             return fetchWithin(TimeUnit.MILLISECONDS.convert(timeout));
         } catch (WakeupException woken) {
             wakeups.drainPermits();
@@ -261,6 +247,14 @@ final class KafkaReader implements LogReader {
             throw outOfRange;
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
+        }
+    }
+
+    private void throwDeferredFailure() {
+        RuntimeException failure = deferredFailure;
+        deferredFailure = null;
+        if (failure != null) {
+            throw failure;
         }
     }
 
@@ -285,8 +279,8 @@ final class KafkaReader implements LogReader {
         if (!consumers.tryOpen()) {
             return false;
         }
-        updateAssignment();
-        isNew |= consumers.choose(positions, paused);
+        isNew |= consumers.choose(positions.keySet());
+        consumers.establish(positions, paused);
         // A wakeup or a close may not have reached this consumer.
         if (isNew && (wakeups.availablePermits() > 0 || closed)) {
             throw new WakeupException();
@@ -295,8 +289,32 @@ final class KafkaReader implements LogReader {
     }
 
     private List<FetchedRecords> fetch(Duration timeout) {
+        ConsumerState state = consumers.activeState();
+        state.suspend();
         var poll = new SteppedPoll(consumers.active(), limits, intercepted, positions);
         List<FetchedRecords> fetched = poll.run(timeout);
+        consumers.closeIfCutOff(!fetched.isEmpty());
+        if (poll.isConsumerIntact()) {
+            state.resume(poll.reached());
+        }
+        RuntimeException failure = poll.failure();
+        if (failure != null && fetched.isEmpty()) {
+            throw failure;
+        }
+        // Nothing may throw from here on.
+        positions.putAll(poll.reached());
+        read.addAll(poll.reached().keySet());
+        poll.reached().keySet().forEach(this::updateStableEnd);
+        // The next poll finds these two again, unless the caller has sought or cleared the interrupt.
+        if (failure != null
+                && !(failure instanceof OffsetOutOfRangeException || failure instanceof InterruptException)) {
+            deferredFailure = failure;
+        }
+        noteDemand(poll);
+        return fetched;
+    }
+
+    private void noteDemand(SteppedPoll poll) {
         if (poll.mayHaveOmittedPartitions()) {
             consumers.requireBusy();
         } else if (!poll.hasRecords() && consumers.isBusyActive() && hasBacklog()) {
@@ -305,15 +323,6 @@ final class KafkaReader implements LogReader {
         } else {
             consumers.drained(poll.hasRecords());
         }
-        for (FetchedRecords each : fetched) {
-            read.add(each.partition());
-            noteStableEnd(each.partition(), each.nextOffset());
-        }
-        if (consumers.closeIfCutOff(!fetched.isEmpty())) {
-            added.addAll(positions.keySet());
-            assignmentChanged = true;
-        }
-        return fetched;
     }
 
     private boolean hasBacklog() {
@@ -333,18 +342,6 @@ final class KafkaReader implements LogReader {
         }
     }
 
-    private void updateAssignment() {
-        if (assignmentChanged && consumer().isPresent()) {
-            Consumer<byte[], byte[]> consumer = consumers.active();
-            consumer.assign(positions.keySet());
-            added.forEach(partition -> consumer.seek(partition, position(partition)));
-            consumer.pause(Sets.intersection(added, paused));
-            consumer.resume(Sets.difference(added, paused)); // it may have been paused before it was unassigned
-            added.clear();
-            assignmentChanged = false;
-        }
-    }
-
     private boolean awaitWakeup(Duration timeout) {
         try {
             if (!wakeups.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
@@ -357,25 +354,33 @@ final class KafkaReader implements LogReader {
         return true;
     }
 
-    private void noteStableEnd(TopicPartition partition, long position) {
-        OptionalLong lag = consumers.active().currentLag(partition);
-        if (lag.isPresent()) {
-            stableEnds.put(partition, position + lag.getAsLong());
+    /** Takes the last stable offset from the consumer, which only tells the distance from its own position. */
+    private void updateStableEnd(TopicPartition partition) {
+        stableEnds.remove(partition);
+        ConsumerState state = consumers.activeState();
+        OffsetAndMetadata position = positions.get(partition);
+        if (position != null && state.isAt(partition, position)) {
+            state.suspend();
+            try {
+                consumers
+                        .active()
+                        .currentLag(partition)
+                        .ifPresent(lag -> stableEnds.put(partition, position.offset() + lag));
+                state.resume(Map.of());
+            } catch (RuntimeException failure) {
+                deferredFailure = failure;
+            }
         }
     }
 
     @Override
     public OptionalLong lag(TopicPartition partition) {
         checkOpen();
-        Long position = positions.get(partition);
-        if (position == null || added.contains(partition)) {
-            return OptionalLong.empty();
-        }
         if (!stableEnds.containsKey(partition)) {
-            noteStableEnd(partition, position); // nothing fetched yet; the position may already be the end
+            updateStableEnd(partition); // nothing fetched yet; the position may already be the end
         }
         @Nullable Long end = stableEnds.get(partition);
-        return end == null ? OptionalLong.empty() : OptionalLong.of(Math.max(0, end - position));
+        return end == null ? OptionalLong.empty() : OptionalLong.of(Math.max(0, end - position(partition)));
     }
 
     @Override

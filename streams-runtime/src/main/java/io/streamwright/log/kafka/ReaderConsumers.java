@@ -1,7 +1,8 @@
 package io.streamwright.log.kafka;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.Lists;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.LastSteps;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * in flight. The main one returns once that has not happened for a while, or no record has arrived during its own wait.
  * By then its last fetch has ended. The busy consumer is only a shortcut, so it takes over only once it has reached the brokers.
  *
- * <p>There may be no consumer at all, while the main one is being opened. That is the case again after {@link CutOffFetches}.
+ * <p>There may be no consumer at all, while the main one is being opened. That is the case again after {@link CutOffFetches},
+ * and after a consumer has refused its positions.
  *
  * <p>Confined to the reading thread, except where noted.
  */
@@ -57,9 +60,9 @@ final class ReaderConsumers {
     private final AtomicInteger instanceIdRequests = new AtomicInteger();
     private boolean usesBusy;
 
-    /** The positions of the consumer that does not fetch. It is not polled, so that it reports nothing outdated. */
-    private Map<TopicPartition, Long> restingPositions = Map.of();
-
+    private ConsumerState activeState = new ConsumerState();
+    /** Of the consumer that does not fetch. It is not polled, so that it reports nothing outdated. */
+    private ConsumerState restingState = new ConsumerState();
     /** When the main consumer is due, unless the busy one is needed again. */
     private long calmAtMs = Long.MIN_VALUE;
 
@@ -115,6 +118,30 @@ final class ReaderConsumers {
         return Objects.requireNonNull(active);
     }
 
+    /** Returns what is known about the consumer that fetches; nothing if there is none. */
+    ConsumerState activeState() {
+        return activeState;
+    }
+
+    /** Gives the consumer that fetches, if there is one, its positions and pauses. If that fails, the next poll opens a new one. */
+    void establish(Map<TopicPartition, OffsetAndMetadata> positions, Set<TopicPartition> paused) {
+        try {
+            activeIfOpen().ifPresent(consumer -> activeState.establish(consumer, positions, paused));
+        } catch (RuntimeException failure) {
+            throw Objects.requireNonNull(LastSteps.take(List.of(this::discardAll), failure));
+        }
+    }
+
+    private void discardAll() {
+        List<Consumer<byte[], byte[]>> old = all();
+        active = null;
+        main = null;
+        busy = null;
+        activeState = new ConsumerState();
+        restingState = new ConsumerState();
+        LastSteps.take(Lists.transform(old, consumer -> () -> source.discard(consumer)));
+    }
+
     /** Returns the consumer that fetches, if there is one. Thread-safe. */
     Optional<Consumer<byte[], byte[]>> activeIfOpen() {
         return Optional.ofNullable(active);
@@ -158,23 +185,18 @@ final class ReaderConsumers {
         return active != main;
     }
 
-    /** Notes a poll. Returns true if the consumers were closed, to be opened again with the settings for a slow link. */
-    boolean closeIfCutOff(boolean hadInput) {
+    /** Notes a poll. If a fetch was cut off, closes the consumers, to open one with the settings for a slow link. */
+    void closeIfCutOff(boolean hadInput) {
         if (isLinkSlow || !cutOffs.areSeenIn(active(), hadInput)) {
-            return false;
+            return;
         }
         LOG.warn(
                 "a fetch has timed out while its response was arriving. Unless consumer.request.timeout.ms is set, this"
                         + " reader now waits as long as Kafka's default; raise that setting if fetches keep timing out");
-        List<Consumer<byte[], byte[]>> old = all();
         isLinkSlow = true;
         usesBusy = false; // a change of consumer would waste more time than its short fetches save
-        active = null;
-        main = null;
-        busy = null;
         busyOpening.close();
-        old.forEach(source::release);
-        return true;
+        discardAll();
     }
 
     /** Returns how long a poll may wait before {@link #tryOpen} and {@link #choose} must be called again. */
@@ -188,30 +210,18 @@ final class ReaderConsumers {
         return usesBusy && calmAtMs == NEVER ? busyOpening.pollIntervalMs() : NEVER;
     }
 
-    /**
-     * Changes the active consumer if that is due, and returns whether it was.
-     *
-     * @param positions the assignment and positions of the active consumer
-     */
-    boolean choose(Map<TopicPartition, Long> positions, Set<TopicPartition> paused) {
+    /** Changes the active consumer if that is due, and returns whether it was. {@link #establish} must follow. */
+    boolean choose(Set<TopicPartition> partitions) {
         long nowMs = clock.monotonicMs();
         boolean isBusy = nowMs < Math.min(calmAtMs, silentAtMs) && instanceIdRequests.get() == 0;
-        Consumer<byte[], byte[]> next = Objects.requireNonNull(isBusy && openBusy(positions.keySet()) ? busy : main);
+        Consumer<byte[], byte[]> next = Objects.requireNonNull(isBusy && openBusy(partitions) ? busy : main);
         if (next == active) {
             closeIfUnused(nowMs);
             return false;
         }
-        if (!restingPositions.keySet().equals(positions.keySet())) {
-            next.assign(positions.keySet());
-        }
-        for (Map.Entry<TopicPartition, Long> position : positions.entrySet()) {
-            if (!position.getValue().equals(restingPositions.get(position.getKey()))) {
-                next.seek(position.getKey(), position.getValue());
-            }
-        }
-        next.pause(Sets.intersection(positions.keySet(), paused));
-        next.resume(Sets.difference(positions.keySet(), paused));
-        restingPositions = Map.copyOf(positions);
+        ConsumerState nextState = restingState;
+        restingState = activeState;
+        activeState = nextState;
         changedAtMs = nowMs;
         active = next;
         return true;
@@ -233,7 +243,7 @@ final class ReaderConsumers {
         Consumer<byte[], byte[]> opened = busy;
         if (opened != null && opened != active && nowMs - changedAtMs >= CLOSE_AFTER_MS) {
             busy = null;
-            restingPositions = Map.of();
+            restingState = new ConsumerState();
             source.release(opened);
         }
     }
@@ -242,7 +252,7 @@ final class ReaderConsumers {
     void close() {
         mainOpening.close();
         busyOpening.close();
-        all().forEach(source::release);
+        LastSteps.take(Lists.transform(all(), consumer -> () -> source.release(consumer)));
     }
 
     /** Provides a reader's consumers. Thread-safe. */
@@ -250,6 +260,11 @@ final class ReaderConsumers {
         Consumer<byte[], byte[]> open(Kind kind);
 
         default void release(Consumer<byte[], byte[]> consumer) {
+            discard(consumer);
+        }
+
+        /** Closes a consumer that no other reader may get. */
+        default void discard(Consumer<byte[], byte[]> consumer) {
             VersionedCalls.close(consumer, Duration.ZERO);
         }
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,12 @@ final class SpareConsumer implements AutoCloseable {
                     others.release(used);
                 }
             }
+
+            @Override
+            public void discard(Consumer<byte[], byte[]> used) {
+                forget(used);
+                others.discard(used);
+            }
         };
     }
 
@@ -136,10 +143,24 @@ final class SpareConsumer implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality")
     private synchronized boolean takeBack(Consumer<byte[], byte[]> used, Object borrower) {
         if (used == consumer && borrower == user) {
-            used.unsubscribe();
-            keep(used);
+            try {
+                used.unsubscribe();
+                keep(used);
+            } catch (KafkaException failure) {
+                LOG.debug("the spare consumer is replaced", failure);
+                forget(used);
+            }
         }
         return used == consumer;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized void forget(Consumer<byte[], byte[]> used) {
+        if (used == consumer) {
+            consumer = null;
+            user = null;
+            changes.release();
+        }
     }
 
     /** Closes the consumer, now or when its user has finished. */

@@ -1,11 +1,13 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,67 +15,69 @@ import java.util.Objects;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.header.Header;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One poll of a reader, which takes records from its consumer in steps until it reaches its {@link PollLimits}.
  *
- * <p><b>Invariant:</b> after each step, the consumer's position in a partition follows the last record that was kept.
+ * <p><b>Invariant:</b> each {@linkplain #reached position reached} follows the last record that was kept. The consumer is at those positions
+ * only if it {@linkplain #isConsumerIntact is intact}.
  *
  * <p>Confined to the reading thread.
  */
 final class SteppedPoll {
-    private static final Logger LOG = LoggerFactory.getLogger(SteppedPoll.class);
-
     private final Consumer<byte[], byte[]> consumer;
     private final PollLimits limits;
     private final boolean isIntercepted;
-    private final Map<TopicPartition, Long> positions;
+    private final Map<TopicPartition, OffsetAndMetadata> start;
+    private final Map<TopicPartition, OffsetAndMetadata> reached = new HashMap<>();
     private final Map<TopicPartition, ArrayList<LogRecord>> kept = new LinkedHashMap<>();
 
     private int records;
     private long bytes;
     private boolean wasStepFull;
     private boolean wasStepLarge;
+    private @Nullable RuntimeException failure;
 
-    /** Prepares a poll, which advances the given positions. */
+    /** Prepares a poll of a consumer that is at the given positions. */
     SteppedPoll(
             Consumer<byte[], byte[]> consumer,
             PollLimits limits,
             boolean isIntercepted,
-            Map<TopicPartition, Long> positions) {
+            Map<TopicPartition, OffsetAndMetadata> start) {
         this.consumer = consumer;
         this.limits = limits;
         this.isIntercepted = isIntercepted;
-        this.positions = positions;
+        this.start = start;
     }
 
-    /** Takes the steps, of which only the first waits or throws. */
+    /** Takes the steps, of which only the first waits. If one {@linkplain #failure fails}, returns the records of those before it. */
     List<FetchedRecords> run(Duration timeout) {
-        keep(step(timeout));
-        while (wasStepFull && !wasStepLarge && records < limits.records() && bytes < limits.bytes()) {
+        Duration wait = timeout;
+        do {
             ConsumerRecords<byte[], byte[]> polled;
             try {
-                polled = step(Duration.ZERO);
-            } catch (WakeupException woken) {
-                consumer.wakeup(); // for the next poll, since this one has records to return
-                break;
-            } catch (RuntimeException failure) {
-                LOG.debug(
-                        "a poll returns the records from before a failure; the next one fails if that lasts", failure);
+                polled = step(wait);
+            } catch (RuntimeException thrown) {
+                failure = thrown;
                 break;
             }
             keep(polled);
-        }
+            wait = Duration.ZERO;
+        } while (wasStepFull && !wasStepLarge && records < limits.records() && bytes < limits.bytes());
         List<FetchedRecords> fetched = new ArrayList<>(kept.size());
-        kept.forEach((partition, its) ->
-                fetched.add(new FetchedRecords(partition, its, Objects.requireNonNull(positions.get(partition)))));
+        kept.forEach((partition, its) -> fetched.add(
+                new FetchedRecords(partition, its, position(partition).offset())));
         return fetched;
+    }
+
+    private OffsetAndMetadata position(TopicPartition partition) {
+        return Objects.requireNonNull(reached.getOrDefault(partition, start.get(partition)));
     }
 
     private ConsumerRecords<byte[], byte[]> step(Duration timeout) {
@@ -85,23 +89,31 @@ final class SteppedPoll {
     }
 
     private void keep(ConsumerRecords<byte[], byte[]> polled) {
+        Map<TopicPartition, Long> before =
+                Maps.asMap(start.keySet(), partition -> position(partition).offset());
         // An interceptor may drop the next offsets, without which no reader would get past a final marker.
         Map<TopicPartition, OffsetAndMetadata> nextOffsets = isIntercepted && polled.isEmpty()
-                ? VersionedCalls.advancedPositions(consumer, positions)
-                : VersionedCalls.nextOffsets(consumer, polled, positions);
+                ? VersionedCalls.advancedPositions(consumer, before)
+                : VersionedCalls.nextOffsets(consumer, polled, before);
         for (TopicPartition partition : Sets.union(nextOffsets.keySet(), polled.partitions())) {
             List<ConsumerRecord<byte[], byte[]>> all = polled.records(partition);
             int count = copyUntilDropped(all, kept.computeIfAbsent(partition, any -> new ArrayList<>()));
             records += count;
             if (count < all.size()) {
-                long firstDropped = all.get(count).offset();
-                consumer.seek(partition, firstDropped);
-                positions.put(partition, firstDropped);
+                ConsumerRecord<byte[], byte[]> dropped = all.get(count);
+                reached.put(partition, new OffsetAndMetadata(dropped.offset(), dropped.leaderEpoch(), ""));
+                consumer.seek(partition, position(partition));
             } else {
+                OffsetAndMetadata last = all.isEmpty() ? position(partition) : after(all.get(count - 1));
                 OffsetAndMetadata next = nextOffsets.get(partition);
-                positions.put(partition, next == null ? all.get(count - 1).offset() + 1 : next.offset());
+                // Markers behind the last record can belong to a later leader epoch.
+                reached.put(partition, next == null || next.offset() == last.offset() ? last : next);
             }
         }
+    }
+
+    private static OffsetAndMetadata after(ConsumerRecord<?, ?> record) {
+        return new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), "");
     }
 
     @SuppressWarnings("NonApiType") // for ensureCapacity
@@ -123,6 +135,27 @@ final class SteppedPoll {
                     headers.length == 0 ? LogRecord.NO_HEADERS : headers));
         }
         return polled.size();
+    }
+
+    /** Returns the next offset and the last leader epoch of each partition in the result. */
+    Map<TopicPartition, OffsetAndMetadata> reached() {
+        return reached;
+    }
+
+    /** Returns what the last step has thrown, if anything. */
+    @Nullable
+    RuntimeException failure() {
+        return failure;
+    }
+
+    /**
+     * Returns whether the consumer is at the positions reached. It reports a wake-up or a truncated log before it takes records.
+     *
+     * <p>After a truncation, a seek would also do harm. If the topic was recreated, the consumer would adopt the old leader epoch, and
+     * ignore all metadata with a lower one.
+     */
+    boolean isConsumerIntact() {
+        return failure == null || failure instanceof WakeupException || failure instanceof LogTruncationException;
     }
 
     boolean hasRecords() {

@@ -75,7 +75,10 @@ final class VersionedCalls {
     private static Optional<Long> position(Consumer<?, ?> consumer, TopicPartition partition) {
         try {
             return Optional.of(consumer.position(partition, Duration.ZERO));
-        } catch (TimeoutException | WakeupException beingValidated) {
+        } catch (TimeoutException beingValidated) {
+            return Optional.empty();
+        } catch (WakeupException woken) {
+            consumer.wakeup(); // for the next poll
             return Optional.empty();
         }
     }

@@ -1,7 +1,6 @@
 package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
@@ -25,9 +24,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -43,7 +40,8 @@ final class SteppedPollTest {
     private static final List<TopicPartition> PARTITIONS =
             List.of(new TopicPartition("in", 0), new TopicPartition("in", 1));
 
-    private final Map<TopicPartition, Long> positions = new HashMap<>(Maps.toMap(PARTITIONS, any -> 0L));
+    private final Map<TopicPartition, OffsetAndMetadata> positions =
+            new HashMap<>(Maps.toMap(PARTITIONS, any -> new OffsetAndMetadata(0)));
 
     enum Part {
         KEY,
@@ -89,26 +87,6 @@ final class SteppedPollTest {
     }
 
     @Test
-    void laterStepFails_earlierRecordsAreReturned() {
-        Unpacking consumer = smallRecords();
-        consumer.schedulePollTask(() -> {});
-        consumer.schedulePollTask(() -> consumer.setPollException(new KafkaException("failed")));
-
-        assertThat(poll(consumer).get(0).records()).hasSize(10);
-        assertThat(poll(consumer).get(0).records().get(0).offset()).isEqualTo(10);
-    }
-
-    @Test
-    void wakeupBetweenSteps_reachesTheNextPoll() {
-        Unpacking consumer = smallRecords();
-        consumer.schedulePollTask(() -> {});
-        consumer.schedulePollTask(consumer::wakeup);
-
-        assertThat(poll(consumer).get(0).records()).hasSize(10);
-        assertThatThrownBy(() -> poll(consumer)).isInstanceOf(WakeupException.class);
-    }
-
-    @Test
     void interceptorOrSupplier_seesNoDroppedRecord() {
         assertThat(stepBytes(Map.of())).isEqualTo(HeapShare.STEP_OF_A_POLL.bytes());
         assertThat(stepBytes(Map.of("consumer.interceptor.classes", "Own"))).isEqualTo(Long.MAX_VALUE);
@@ -126,7 +104,11 @@ final class SteppedPollTest {
     }
 
     private List<FetchedRecords> poll(Unpacking consumer) {
-        return new SteppedPoll(consumer, consumer.limits, false, positions).run(Duration.ZERO);
+        var poll = new SteppedPoll(consumer, consumer.limits, false, positions);
+        List<FetchedRecords> fetched = poll.run(Duration.ZERO);
+        assertThat(poll.failure()).isNull();
+        positions.putAll(poll.reached());
+        return fetched;
     }
 
     private static final class Unpacking extends MockConsumer<byte[], byte[]> {

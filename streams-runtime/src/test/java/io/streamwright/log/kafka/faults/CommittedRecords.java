@@ -1,0 +1,72 @@
+package io.streamwright.log.kafka.faults;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.util.concurrent.Futures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** Reads what an application has committed, with Kafka's own clients and without faults. Thread-safe. */
+record CommittedRecords(FaultyCluster cluster) {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** Returns the committed records of a topic, once the transactions that are open now have ended. */
+    List<ConsumerRecord<byte[], byte[]>> of(String topic) {
+        Map<TopicPartition, Long> ends = endOffsets(topic);
+        Map<String, Object> settings = cluster.directSettings();
+        settings.putAll(
+                Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 20));
+        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(ends.keySet());
+            await("the end of " + topic)
+                    .dontCatchUncaughtExceptions()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(LIMIT)
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(20)).forEach(records::add);
+                        return ends.entrySet().stream()
+                                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+                    });
+        }
+        return records;
+    }
+
+    /** Returns the high watermarks of a topic. */
+    Map<TopicPartition, Long> endOffsets(String topic) {
+        Map<TopicPartition, OffsetSpec> partitions = Futures.getUnchecked(
+                        cluster.admin().describeTopics(Set.of(topic)).allTopicNames())
+                .get(topic)
+                .partitions()
+                .stream()
+                .collect(Collectors.toMap(
+                        info -> new TopicPartition(topic, info.partition()), any -> OffsetSpec.latest()));
+        Map<TopicPartition, ListOffsetsResultInfo> listed =
+                Futures.getUnchecked(cluster.admin().listOffsets(partitions).all());
+        return listed.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
+    }
+
+    /** Returns the committed offsets of a group. */
+    Map<TopicPartition, Long> offsetsOf(String group) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = Futures.getUnchecked(
+                cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        return offsets.entrySet().stream()
+                .filter(entry -> entry.getValue() != null)
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
+    }
+}

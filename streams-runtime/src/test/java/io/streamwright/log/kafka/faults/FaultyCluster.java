@@ -1,0 +1,139 @@
+package io.streamwright.log.kafka.faults;
+
+import com.google.common.collect.Lists;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.util.concurrent.Futures;
+import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.harness.broker.RefusableLogins;
+import io.streamwright.log.kafka.faults.WireProxy.Fate;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Two brokers with two replicas of everything. Applications log in with SASL/PLAIN, through a {@link WireProxy}, and each user has faults of its own.
+ * The test has a listener without faults.
+ *
+ * <p>Thread-safe.
+ */
+final class FaultyCluster implements AutoCloseable {
+    static final List<Integer> BROKER_IDS = List.of(1, 2);
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAULTY:SASL_PLAINTEXT",
+            "inter.broker.listener.name", "PLAINTEXT",
+            "default.replication.factor", "2",
+            "offsets.topic.replication.factor", "2",
+            "transaction.state.log.replication.factor", "2",
+            // Kafka's defaults, so that a busy machine fences no broker.
+            "broker.session.timeout.ms", "9000",
+            "broker.heartbeat.interval.ms", "2000");
+
+    private final Path refusals = Files.createTempDirectory("streamwright-refusals-");
+    private final List<KafkaBroker> brokers = new ArrayList<>();
+    private final List<WireProxy> proxies = new ArrayList<>();
+    private final Map<String, Function<ApiKeys, Fate>> fates = new ConcurrentHashMap<>();
+    private final Admin admin;
+
+    FaultyCluster() throws IOException {
+        for (int id : BROKER_IDS) {
+            int port = FreePorts.next();
+            var proxy = new WireProxy(
+                    port,
+                    (user, type) ->
+                            fates.getOrDefault(user, any -> Fate.DELIVERED).apply(type));
+            proxies.add(proxy);
+            Map<String, String> settings = new HashMap<>(SETTINGS);
+            settings.putAll(RefusableLogins.brokerSettings("FAULTY", Files.createDirectory(refusalsOf(id))));
+            settings.put("advertised.listeners", "FAULTY://" + proxy.address());
+            String listener = "FAULTY://127.0.0.1:" + port;
+            brokers.add(
+                    brokers.isEmpty()
+                            ? KafkaBroker.start(settings, listener)
+                            : brokers.get(0).startPeer(id, settings, listener));
+        }
+        admin = Admin.create(directSettings());
+    }
+
+    private Path refusalsOf(int brokerId) {
+        return refusals.resolve(Integer.toString(brokerId));
+    }
+
+    /** Returns the settings of a client that meets no faults. */
+    Map<String, Object> directSettings() {
+        String servers = brokers.stream().map(KafkaBroker::address).collect(Collectors.joining(","));
+        return new HashMap<>(Map.of("bootstrap.servers", servers));
+    }
+
+    /** Returns the settings of an application that logs in under its id. */
+    Map<String, Object> settingsOf(String user) {
+        Map<String, Object> settings = new HashMap<>(RefusableLogins.clientSettings(user));
+        settings.put(
+                "bootstrap.servers", proxies.stream().map(WireProxy::address).collect(Collectors.joining(",")));
+        settings.put("application.id", user);
+        return settings;
+    }
+
+    /** Returns an admin client that meets no faults. */
+    Admin admin() {
+        return admin;
+    }
+
+    /** Creates a topic whose partitions are led by the brokers in turn. */
+    void createTopic(String name, int partitions) {
+        Map<Integer, List<Integer>> replicas = IntStream.range(0, partitions)
+                .boxed()
+                .collect(Collectors.toMap(
+                        number -> number, number -> number % 2 == 0 ? BROKER_IDS : Lists.reverse(BROKER_IDS)));
+        Futures.getUnchecked(
+                admin.createTopics(List.of(new NewTopic(name, replicas))).all());
+    }
+
+    /** Decides from now on what happens to each request of a user. */
+    void decideRequests(String user, Function<ApiKeys, Fate> fate) {
+        fates.put(user, fate);
+    }
+
+    /** Makes a broker refuse a user's logins, including those that renew a session. */
+    void refuseLogins(int brokerId, String user, boolean refuses) {
+        try {
+            Path file = refusalsOf(brokerId).resolve(user);
+            if (refuses) {
+                Files.writeString(file, "");
+            } else {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Returns how many logins a broker has refused. */
+    long refusedLogins(int brokerId) {
+        return brokers.get(brokerId - 1).countLogLines("Invalid username or password");
+    }
+
+    @Override
+    public void close() throws IOException {
+        admin.close();
+        brokers.forEach(KafkaBroker::close);
+        for (WireProxy proxy : proxies) {
+            proxy.close();
+        }
+        MoreFiles.deleteRecursively(refusals, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+}
