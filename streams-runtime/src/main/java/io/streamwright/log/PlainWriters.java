@@ -115,15 +115,22 @@ final class PlainWriters implements GroupCommitSupport {
 
         @Override
         public void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership) {
-            if (rejection != null) {
-                throw new BatchRejectedException("a record was rejected: " + rejection.getMessage(), rejection);
-            }
+            rejected().ifPresent(failure -> {
+                throw failure;
+            });
             writer.addOffsets(offsets, membership);
+        }
+
+        private Optional<BatchRejectedException> rejected() {
+            return Optional.ofNullable(rejection)
+                    .map(cause -> new BatchRejectedException("a record was rejected: " + cause.getMessage(), cause));
         }
 
         @Override
         public CompletableFuture<?> flush() {
-            return writer.flush();
+            return rejected().isPresent()
+                    ? CompletableFuture.failedFuture(rejected().get())
+                    : writer.flush();
         }
 
         @Override
@@ -138,7 +145,9 @@ final class PlainWriters implements GroupCommitSupport {
 
         @Override
         public CompletableFuture<CommitResult> commit() {
-            return writer.commit();
+            return rejected().isPresent()
+                    ? CompletableFuture.failedFuture(rejected().get())
+                    : writer.commit();
         }
 
         @Override
