@@ -214,8 +214,12 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         }
     }
 
-    /** Reports an authorization failure and returns whether to retry. */
+    /**
+     * Reports an authorization failure and returns whether to retry. The member then rejoins: the failure may have ended the consumer's heartbeat thread,
+     * which only a join starts again.
+     */
     boolean refused(RuntimeException cause) {
+        want();
         return !joined.completeExceptionally(cause) && participant.refused(cause);
     }
 

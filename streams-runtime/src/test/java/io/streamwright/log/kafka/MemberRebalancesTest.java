@@ -149,6 +149,15 @@ final class MemberRebalancesTest {
         return new ConsumerGroupMetadata("group", generation, member, Optional.empty());
     }
 
+    @Test
+    void requestIsDeniedAndRetried_memberRejoinsToRestartItsHeartbeats() {
+        rebalances.assigned(place("m", 1), new byte[0]);
+
+        assertThat(rebalances.refused(new IllegalStateException("denied"))).isTrue();
+
+        assertThat(rebalances.isRebalanceWanted()).isTrue();
+    }
+
     private final class Noting implements GroupParticipant {
         @Override
         public byte[] introduce() {
