@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -84,11 +85,15 @@ final class KafkaFailures {
     /**
      * Returns the exception to report for a failed {@code abortTransaction()}. An abortable error there means that the
      * producer is unusable: a new producer must initialize the transactional id, which
-     * ends the transaction.
+     * ends the transaction. The same holds after a timeout or a failed login, since a producer that cannot log in drops the request, and would wait
+     * for its response each time that the call is repeated.
      */
     static RuntimeException ofAbort(String transactionalId, Throwable thrown) {
         RuntimeException failure = of(thrown);
-        if (failure instanceof TransactionAbortableException || failure instanceof IllegalStateException) {
+        if (failure instanceof TransactionAbortableException
+                || failure instanceof IllegalStateException
+                || failure instanceof TimeoutException
+                || failure instanceof AuthenticationException) {
             return new ProducerUnusableException(
                     "producer of " + transactionalId + " cannot abort any more, reopen the transactional id: "
                             + failure.getMessage(),

@@ -88,6 +88,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     /** Whether {@link #trySettle} has succeeded since the producer's last transaction. */
     private boolean isSettled;
+    /** Whether the producer may be in a transaction that this writer cannot end, or in a fatal state. */
+    private boolean hasFailedToBegin;
 
     // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
     private volatile @Nullable CompletableFuture<?> lastReply;
@@ -282,7 +284,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                 markers.requireSettled(options);
             }
             isSettled = false;
+            hasFailedToBegin = true;
             producer.beginTransaction();
+            hasFailedToBegin = false;
             open.begun(clock.nanoTime());
             lastBegun = open.targets();
             markers.begun(transactionalId, open.targets());
@@ -367,8 +371,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                     unsentOffsets = Set.of();
                     break;
                 } catch (TimeoutException noResponseYet) {
-                    // After a timeout the producer requires the same call again. The transaction timeout bounds the
-                    // loop.
+                    // The second request has the same offsets, and both precede the commit. The transaction timeout
+                    // bounds the loop.
                     failIfTooOld(open);
                 }
             }
@@ -486,7 +490,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     @Override
     public boolean isReusable() {
-        return unsentOffsets.isEmpty();
+        return unsentOffsets.isEmpty() && !hasFailedToBegin;
     }
 
     @Override

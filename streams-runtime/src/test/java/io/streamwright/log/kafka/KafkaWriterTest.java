@@ -11,9 +11,11 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +127,52 @@ final class KafkaWriterTest {
             assertThat(waits).hasValueBetween(1, 80);
             assertThat(paced.commit().join().nextOffsets()).containsEntry(partition, 800L);
         }
+    }
+
+    @Test
+    void beginThrowsAfterItsEffect_producerIsNotReused() {
+        try (LogClient failing = failingAfter("beginTransaction", new KafkaException("unexpected"))) {
+            Duration timeout = Duration.ofMinutes(1);
+            writer = GroupCommitSupport.of(failing).openSharedWriter(new WriterOptions("begun", timeout, timeout));
+            assertThatThrownBy(() -> commitIf(member, 7, () -> true)).hasMessage("unexpected");
+
+            writer.abort().join();
+
+            assertThat(writer.isReusable()).isFalse();
+        }
+    }
+
+    @Test
+    void abortTimesOut_idMustBeReopened() {
+        try (LogClient failing =
+                failingAfter("abortTransaction", new org.apache.kafka.common.errors.TimeoutException("dropped"))) {
+            Duration timeout = Duration.ofMinutes(1);
+            TransactionalWriter own = failing.openWriter(new WriterOptions("aborting", timeout, timeout));
+            own.begin();
+            own.append(partition, 0, null, new byte[1], LogRecord.NO_HEADERS);
+
+            assertThatThrownBy(own.abort()::join)
+                    .cause()
+                    .matches(LogErrors::isFenced)
+                    .hasMessageContaining("reopen");
+        }
+    }
+
+    @SuppressWarnings("unchecked") // a proxy of a generic interface
+    private static LogClient failingAfter(String failing, RuntimeException failure) {
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+                return Proxies.around(Producer.class, super.getProducer(config), (method, arguments, call) -> {
+                    Object result = call.get();
+                    if (method.equals(failing)) {
+                        throw failure;
+                    }
+                    return result;
+                });
+            }
+        };
+        return Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
     }
 
     private static <T> Future<T> counting(Future<T> acknowledgement, AtomicInteger waits) {
