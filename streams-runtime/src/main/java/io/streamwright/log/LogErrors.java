@@ -1,5 +1,7 @@
 package io.streamwright.log;
 
+import io.streamwright.loop.Causes;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
@@ -45,12 +47,23 @@ public final class LogErrors {
      * name or setting. Older kafka-clients versions have no common superclass for these errors.
      */
     public static boolean isDenied(Throwable error) {
+        if (isFailedLogin(error)) {
+            return false;
+        }
         return error instanceof AuthorizationException
                 || error instanceof InvalidReplicationFactorException
                 || error instanceof InvalidTopicException
                 || error instanceof InvalidConfigurationException
                 || error instanceof UnsupportedVersionException
                 || error instanceof PolicyViolationException;
+    }
+
+    /**
+     * Returns whether a failed login has caused the error. That says nothing about the request: another broker, or the same one a moment later, may
+     * accept it. Newer clients nevertheless report it as an invalid configuration.
+     */
+    public static boolean isFailedLogin(Throwable error) {
+        return Causes.of(error).anyMatch(AuthenticationException.class::isInstance);
     }
 
     /** Returns whether an error of {@link TransactionalWriter#append} concerns only its record, and not the transaction. */

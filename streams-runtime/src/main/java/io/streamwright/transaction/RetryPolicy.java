@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class RetryPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
     private static final int MAX_UNKNOWN_POLL_ERRORS = 10;
+    /** A record that fails again is fetched within this time after the backoff. Until then, a poll without an error proves nothing. */
+    public static final long REFETCH_MS = 10_000;
+
     private static final long NOT_RETRYING = Long.MIN_VALUE;
 
     private final ErrorRules rules;
@@ -26,6 +29,8 @@ public final class RetryPolicy {
 
     private long sinceMs;
     private int failures;
+    private int unknownErrors;
+    private long retryAtMs;
 
     private RetryPolicy(ErrorRules rules, int maxUnknownErrors, long sinceMs) {
         this.rules = rules;
@@ -33,7 +38,7 @@ public final class RetryPolicy {
         this.sinceMs = sinceMs;
     }
 
-    /** Returns a policy that also retries a few unknown errors, since repeating a poll loses no data. */
+    /** Returns a policy that also retries a few unknown errors, since a {@link io.streamwright.log.LogReader} keeps its positions when a poll fails. */
     public static RetryPolicy forPolls(ErrorRules rules) {
         return new RetryPolicy(rules, MAX_UNKNOWN_POLL_ERRORS, NOT_RETRYING);
     }
@@ -64,18 +69,22 @@ public final class RetryPolicy {
 
     /** Counts a failure, and returns how long to wait before the retry; empty if the error must be escalated. */
     public OptionalLong backoffMs(RuntimeException error, long nowMs) {
+        if (failures == 0 && nowMs - retryAtMs > REFETCH_MS) {
+            unknownErrors = 0;
+        }
         failures++;
+        retryAtMs = nowMs + rules.backoffMs(failures);
         if (sinceMs == NOT_RETRYING) {
             sinceMs = nowMs;
         }
         ErrorCategory category = rules.classifier().classify(error, TransactionApi.TRANSACTION);
         boolean retries = switch (category) {
             case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE -> nowMs - sinceMs < rules.taskTimeoutMs();
-            case ABORTABLE, APPLICATION_RECOVERABLE -> failures <= maxUnknownErrors;
+            case ABORTABLE, APPLICATION_RECOVERABLE -> ++unknownErrors <= maxUnknownErrors;
             case INVALID_CONFIGURATION -> false;
         };
         rules.listener().readFailed(error, category, failures, retries);
-        return retries ? OptionalLong.of(rules.backoffMs(failures)) : OptionalLong.empty();
+        return retries ? OptionalLong.of(retryAtMs - nowMs) : OptionalLong.empty();
     }
 
     /** Resets the failure count and the retry timeout after a successful call. */

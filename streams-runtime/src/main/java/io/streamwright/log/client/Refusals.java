@@ -1,5 +1,6 @@
 package io.streamwright.log.client;
 
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogTopics;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +27,8 @@ public final class Refusals {
     public static boolean isOfSettings(Throwable failure) {
         return failure instanceof PolicyViolationException
                 || failure instanceof InvalidRequestException
-                || failure.getClass() == InvalidConfigurationException.class; // newer clients derive others from it
+                || // Newer clients derive other errors from this one.
+                (failure.getClass() == InvalidConfigurationException.class && !LogErrors.isFailedLogin(failure));
     }
 
     /** Returns those of the operations that the ACLs of an existing topic are known to deny. */

@@ -31,9 +31,6 @@ public final class FollowerRetries {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRetries.class);
     private static final long STOPPED = Long.MAX_VALUE;
 
-    /** A record that fails again is fetched within this time. Until then, a step without an error proves nothing. */
-    private static final long REFETCH_MS = 10_000;
-
     private final Supplier<String> subject;
     private final BooleanSupplier positioned;
     private final BooleanSupplier caughtUp;
@@ -84,7 +81,7 @@ public final class FollowerRetries {
             // Waiting for a lookup proves nothing, nor does the first poll, which returns before the log has responded.
             if (positioned.getAsBoolean()) {
                 setStuck(stuck && !caughtUp.getAsBoolean());
-                if (!justFailed && (!stuck || nowMs > notBeforeMs + REFETCH_MS)) {
+                if (!justFailed && (!stuck || nowMs > notBeforeMs + RetryPolicy.REFETCH_MS)) {
                     pollRetries.succeeded();
                 }
                 justFailed = false;

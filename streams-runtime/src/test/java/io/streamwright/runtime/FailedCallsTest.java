@@ -1,0 +1,102 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.Logs;
+import io.streamwright.log.simulated.Proxies;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What an application concludes from a failed call outside its transactions. */
+final class FailedCallsTest extends RestoreFixture {
+    @BeforeEach
+    void connect() {
+        connect(LogKind.EMBEDDED);
+    }
+
+    @Test
+    void loginFailsWhileAFillIsRecorded_startFails_andTheNextOneFills() throws InterruptedException {
+        harness.write(input, "a", "1", "b", "2");
+        run(table(false), "disk");
+        LogProvider log = wrapping(
+                client -> Proxies.mapping(LogClient.class, client, "forBookkeeping", FailedCallsTest::refusingWriters));
+
+        try (var app = new StreamsApp(table(true), settings("disk"), log)) {
+            assertThatThrownBy(app::start).hasMessageContaining("the identity service is down");
+        }
+
+        try (StreamsApp app = app(table(true), "disk")) {
+            app.start();
+            assertThat(rows(app, "totals")).isEqualTo(Map.of("all", "3"));
+        }
+    }
+
+    private static LogClient refusingWriters(LogClient client) {
+        return Proxies.around(LogClient.class, client, (method, arguments, call) -> {
+            if (method.equals("openWriter")) {
+                throw new SaslAuthenticationException("the identity service is down");
+            }
+            return call.get();
+        });
+    }
+
+    private Topology table(boolean hasTotal) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> rows = builder.table(input, Materialized.as(STORE));
+        if (hasTotal) {
+            rows.groupBy((key, value) -> KeyValue.pair("all", value), Grouped.as("all"))
+                    .reduce(
+                            (sum, added) -> add(sum, added, 1),
+                            (sum, removed) -> add(sum, removed, -1),
+                            Materialized.as("totals"));
+        }
+        return builder.build();
+    }
+
+    private static String add(String sum, String amount, int sign) {
+        return Integer.toString(Integer.parseInt(sum) + sign * Integer.parseInt(amount));
+    }
+
+    /** The polls in between are those of a backoff, or have returned before the broker's response. */
+    @Test
+    void everyOtherPollFails_applicationStops() {
+        var polls = new AtomicInteger();
+        LogProvider log = wrapping(client -> Proxies.<LogClient, LogReader>mapping(
+                LogClient.class,
+                client,
+                "openReader",
+                reader -> Proxies.around(LogReader.class, reader, (method, arguments, call) -> {
+                    if (method.equals("poll") && polls.incrementAndGet() % 2 == 0) {
+                        throw new KafkaException("a batch is corrupt");
+                    }
+                    return call.get();
+                })));
+        var builder = new StreamsBuilder();
+        builder.stream(input).foreach((key, value) -> {});
+
+        try (var app = new StreamsApp(builder.build(), settings("disk", "retry.backoff.ms", "1"), log)) {
+            app.start();
+
+            assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("a batch is corrupt");
+        }
+    }
+
+    private static LogProvider wrapping(UnaryOperator<LogClient> wrapper) {
+        return Proxies.mapping(LogProvider.class, Logs.installed(), "open", wrapper);
+    }
+}
