@@ -293,7 +293,7 @@ final class KafkaReader implements LogReader {
         state.suspend();
         var poll = new SteppedPoll(consumers.active(), limits, intercepted, positions);
         List<FetchedRecords> fetched = poll.run(timeout);
-        consumers.closeIfCutOff(!fetched.isEmpty());
+        consumers.closeIfCutOff();
         if (poll.isConsumerIntact()) {
             state.resume(poll.reached());
         }

@@ -55,10 +55,11 @@ final class ReaderConsumers {
     private final Source source;
     private final ConsumerOpening mainOpening;
     private final ConsumerOpening busyOpening;
-    private final CutOffFetches cutOffs;
     private final Clock clock;
     private final AtomicInteger instanceIdRequests = new AtomicInteger();
     private boolean usesBusy;
+    /** Of the consumer that fetches. */
+    private CutOffFetches cutOffs;
 
     private ConsumerState activeState = new ConsumerState();
     /** Of the consumer that does not fetch. It is not polled, so that it reports nothing outdated. */
@@ -139,6 +140,7 @@ final class ReaderConsumers {
         busy = null;
         activeState = new ConsumerState();
         restingState = new ConsumerState();
+        cutOffs = new CutOffFetches(clock);
         LastSteps.take(Lists.transform(old, consumer -> () -> source.discard(consumer)));
     }
 
@@ -186,13 +188,13 @@ final class ReaderConsumers {
     }
 
     /** Notes a poll. If a fetch was cut off, closes the consumers, to open one with the settings for a slow link. */
-    void closeIfCutOff(boolean hadInput) {
-        if (isLinkSlow || !cutOffs.areSeenIn(active(), hadInput)) {
+    void closeIfCutOff() {
+        if (isLinkSlow || !cutOffs.areSeenIn(active())) {
             return;
         }
-        LOG.warn(
-                "a fetch has timed out while its response was arriving. Unless consumer.request.timeout.ms is set, this"
-                        + " reader now waits as long as Kafka's default; raise that setting if fetches keep timing out");
+        LOG.warn("fetches time out although their broker responds, as on a slow link or from remote storage."
+                + " Unless consumer.request.timeout.ms is set, this"
+                + " reader now waits as long as Kafka's default; raise that setting if fetches keep timing out");
         isLinkSlow = true;
         usesBusy = false; // a change of consumer would waste more time than its short fetches save
         busyOpening.close();
@@ -222,6 +224,7 @@ final class ReaderConsumers {
         ConsumerState nextState = restingState;
         restingState = activeState;
         activeState = nextState;
+        cutOffs = new CutOffFetches(clock);
         changedAtMs = nowMs;
         active = next;
         return true;

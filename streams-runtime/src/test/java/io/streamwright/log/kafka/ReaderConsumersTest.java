@@ -226,10 +226,12 @@ final class ReaderConsumersTest {
     }
 
     @Test
-    void fetchThatTimesOutWhileItArrives_isRepeatedWithALongerTimeout() {
+    void fetchTimesOutTwiceAtABrokerThatResponds_isRepeatedWithALongerTimeout() {
         KafkaReader reader = openAndRead();
+        respond(reader, 1, 1);
 
-        timeOut(reader, 100_000);
+        respondAfterSilence(reader, 1);
+        respondAfterSilence(reader, 1);
 
         assertThat(nextPoll(reader)).isEqualTo("slow link");
         assertThat(slowLink.position(FIRST)).isEqualTo(2);
@@ -237,21 +239,42 @@ final class ReaderConsumersTest {
     }
 
     @Test
-    void fetchThatTimesOutInSilence_keepsTheShortTimeout() {
+    void brokerFreezesNowAndThen_keepsTheShortTimeout() {
         KafkaReader reader = openAndRead();
 
-        timeOut(reader, 100);
+        for (int freeze = 0; freeze < 3; freeze++) {
+            respond(reader, 5, 0);
+            respondAfterSilence(reader, 3);
+        }
 
         assertThat(nextPoll(reader)).isEqualTo("main");
     }
 
-    private void timeOut(KafkaReader reader, int bytesPerSecond) {
+    @Test
+    void brokerIsSilentWithoutUnansweredRequests_keepsTheShortTimeout() {
+        KafkaReader reader = openAndRead();
+        respond(reader, 1, 0);
+
+        respondAfterSilence(reader, 0);
+        respondAfterSilence(reader, 1);
+
+        assertThat(nextPoll(reader)).isEqualTo("main");
+    }
+
+    private void respondAfterSilence(KafkaReader reader, int moreUnanswered) {
         for (int second = 0; second < 5; second++) {
-            main.bytes += bytesPerSecond;
             reader.poll(Duration.ofSeconds(1));
         }
-        main.closes++;
-        reader.poll(Duration.ofSeconds(1));
+        respond(reader, 1, moreUnanswered);
+    }
+
+    private void respond(KafkaReader reader, int seconds, int moreUnanswered) {
+        main.requests += moreUnanswered;
+        for (int second = 0; second < seconds; second++) {
+            main.requests++;
+            main.responses++;
+            reader.poll(Duration.ofSeconds(1));
+        }
     }
 
     @Test
@@ -318,15 +341,17 @@ final class ReaderConsumersTest {
         private final String name;
         private final Metrics registry = new Metrics();
         private boolean reachesBrokers = true;
-        private double bytes;
-        private double closes;
+        private double requests;
+        private double responses;
 
         NotingConsumer(String name) {
             super("none");
             this.name = name;
-            registry.addMetric(registry.metricName("incoming-byte-total", "consumer-metrics"), (config, now) -> bytes);
+            Map<String, String> broker = Map.of("node-id", "node-1");
             registry.addMetric(
-                    registry.metricName("connection-close-total", "consumer-metrics"), (config, now) -> closes);
+                    registry.metricName("request-total", "consumer-node-metrics", broker), (config, now) -> requests);
+            registry.addMetric(
+                    registry.metricName("response-total", "consumer-node-metrics", broker), (config, now) -> responses);
         }
 
         @Override
