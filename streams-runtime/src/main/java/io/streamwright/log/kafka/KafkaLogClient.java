@@ -1,6 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.ClientInstanceIds;
+import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
@@ -81,10 +82,9 @@ final class KafkaLogClient implements LogClient {
     private final AtomicInteger readersOpened = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private KafkaLogClient(KafkaLogSettings settings, Clock clock) {
+    KafkaLogClient(KafkaLogSettings settings, KafkaClientSupplier supplier, Clock clock) {
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
-        this.clients =
-                new KafkaClients(settings, BuiltInClients.unlessReplacedIn(settings.config()), blockingCalls, clock);
+        this.clients = new KafkaClients(settings, supplier, blockingCalls, clock);
         this.settings = settings;
         this.clock = clock;
         this.admin = clients.admin();
@@ -123,7 +123,7 @@ final class KafkaLogClient implements LogClient {
      * @throws InvalidConfigurationException if an admin client setting is invalid
      */
     static KafkaLogClient open(KafkaLogSettings settings, Clock clock) {
-        return new KafkaLogClient(settings, clock);
+        return new KafkaLogClient(settings, BuiltInClients.unlessReplacedIn(settings.config()), clock);
     }
 
     @Override

@@ -7,6 +7,10 @@
  * <p>One consumer is the group's member. It reads nothing, and logs a harmless seek to offset 9223372036854775807. Each
  * worker reads with a consumer of its own. Further consumers are created on another thread.
  *
+ * <p><b>Any call to a client can fail after its effect.</b> After a call has thrown, nothing is assumed about that client until it is established
+ * again: a reader gives its consumer all positions, a writer aborts or is reopened, and a member rejoins or ends. A failed login says nothing about
+ * the request that met it, so it is never taken for a denial.
+ *
  * <h2>What a commit waits for</h2>
  *
  * <p>Beyond the producer's own requests, a commit or a task's opening can wait for:
@@ -33,6 +37,8 @@
  *       fits. Set {@code producer.batch.size} to the limit to avoid the wait.
  *   <li>A producer with a batch for a deleted topic cannot abort before {@code delivery.timeout.ms} (2 minutes). Its
  *       task waits and then reports an error that names the topic; other tasks continue.
+ *   <li>A producer that cannot log in at its coordinator can drop a transactional request. The call then waits until it times out, and so does
+ *       each repetition.
  *   <li>A producer's metadata requests make brokers create its missing topics. {@code OffsetsByName} hides the inputs
  *       from it, unless a {@code KafkaClientSupplier} wraps the producer and copies the offsets. Commands close their
  *       producer before they delete topics.

@@ -15,20 +15,20 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Reads what an application has committed, with Kafka's own clients and without faults. Thread-safe. */
 record CommittedRecords(FaultyCluster cluster) {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Returns the committed records of a topic, once the transactions that are open now have ended. */
-    List<ConsumerRecord<byte[], byte[]>> of(String topic) {
+    List<ConsumerRecord<String, String>> of(String topic) {
         Map<TopicPartition, Long> ends = endOffsets(topic);
         Map<String, Object> settings = cluster.directSettings();
         settings.putAll(
                 Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 20));
-        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(ends.keySet());
             await("the end of " + topic)
                     .dontCatchUncaughtExceptions()

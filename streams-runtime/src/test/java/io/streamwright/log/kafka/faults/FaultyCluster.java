@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -101,6 +103,18 @@ final class FaultyCluster implements AutoCloseable {
                         number -> number, number -> number % 2 == 0 ? BROKER_IDS : Lists.reverse(BROKER_IDS)));
         Futures.getUnchecked(
                 admin.createTopics(List.of(new NewTopic(name, replicas))).all());
+    }
+
+    Set<String> topics() {
+        return Futures.getUnchecked(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    }
+
+    /** Deletes the topics whose names contain this text. */
+    void deleteTopics(String part) {
+        Futures.getUnchecked(admin.deleteTopics(
+                        topics().stream().filter(name -> name.contains(part)).toList())
+                .all());
     }
 
     /** Decides from now on what happens to each request of a user. */

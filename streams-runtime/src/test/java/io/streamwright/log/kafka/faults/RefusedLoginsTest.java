@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -77,7 +76,7 @@ final class RefusedLoginsTest {
         var builder = new StreamsBuilder();
         builder.table(id, Materialized.as("rows"));
         try (var first = new RestartedInstance(() -> create(builder, id, "first"))) {
-            patiently().until(() -> first.keepAlive().isPresent() && committed(id) == rows);
+            patiently().until(() -> first.running().isPresent() && committed(id) == rows);
         }
         long refusedBefore = cluster.refusedLogins(SECOND_BROKER);
         var rate = RateLimiter.create(50_000);
@@ -90,10 +89,10 @@ final class RefusedLoginsTest {
             }));
             return app;
         })) {
-            patiently().until(() -> second.keepAlive().isPresent() && mended.isDone());
+            patiently().until(() -> second.running().isPresent() && mended.isDone());
 
             assertThat(cluster.refusedLogins(SECOND_BROKER)).isGreaterThan(refusedBefore);
-            var store = second.keepAlive()
+            var store = second.running()
                     .orElseThrow()
                     .store(StoreQueryParameters.fromNameAndType("rows", QueryableStoreTypes.keyValueStore()));
             try (var all = store.all()) {
@@ -126,13 +125,13 @@ final class RefusedLoginsTest {
             app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
             return app;
         })) {
-            patiently().until(() -> instance.keepAlive().isPresent() && committed(id) == records && mended.isDone());
+            patiently().until(() -> instance.running().isPresent() && committed(id) == records && mended.isDone());
         }
 
         assertThat(cluster.refusedLogins(SECOND_BROKER)).isGreaterThan(refusedBefore);
         int[] copied = new CommittedRecords(cluster)
                 .of(id + "-copy").stream()
-                        .mapToInt(record -> Integer.parseInt(new String(record.key(), UTF_8)))
+                        .mapToInt(record -> Integer.parseInt(record.key()))
                         .toArray();
         assertThat(copied.length).isEqualTo(records);
         assertThat(copied).isEqualTo(IntStream.range(0, records).toArray());

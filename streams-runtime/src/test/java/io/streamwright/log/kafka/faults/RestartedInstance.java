@@ -1,56 +1,75 @@
 package io.streamwright.log.kafka.faults;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.runtime.StreamsApp;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An instance that is started again with its disk whenever it has stopped, as under a service manager. Confined to the test's thread. */
+/** An instance that is started again with its disk whenever it has stopped, as under a service manager, until it is closed. Thread-safe. */
 final class RestartedInstance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestartedInstance.class);
-    private static final Duration CLOSE_LIMIT = Duration.ofMinutes(2);
+    private static final Duration CLOSE_LIMIT = Duration.ofMinutes(3);
+    private static final Duration RESTART_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(300);
 
-    private final Supplier<StreamsApp> factory;
-    private @Nullable StreamsApp app;
-    private int starts;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<?> ended;
+    private volatile @Nullable StreamsApp app;
+    private volatile @Nullable RuntimeException failedStart;
 
     /** @param factory creates an application that is not started */
     RestartedInstance(Supplier<StreamsApp> factory) {
-        this.factory = factory;
+        ended = CompletableFuture.runAsync(
+                () -> {
+                    do {
+                        runOnce(factory.get());
+                    } while (!Uninterruptibles.awaitUninterruptibly(closed, RESTART_BACKOFF));
+                },
+                task -> new Thread(task, "service-manager").start());
     }
 
-    /** Starts the instance unless it is alive, and returns it if its state is {@code RUNNING}. */
-    Optional<StreamsApp> keepAlive() {
-        if (app != null && app.state().hasStartedOrFinishedShuttingDown()) {
-            close();
-        }
-        if (app == null) {
-            starts++;
-            app = factory.get();
-            try {
-                app.start();
-            } catch (KafkaException failure) {
-                LOG.info("a start has failed, and is repeated", failure);
-                close();
+    private void runOnce(StreamsApp next) {
+        app = next;
+        try {
+            next.start();
+            failedStart = null;
+            while (!next.state().hasStartedOrFinishedShuttingDown()) {
+                if (Uninterruptibles.awaitUninterruptibly(closed, CHECK_INTERVAL)) {
+                    break;
+                }
             }
+        } catch (RuntimeException failure) {
+            LOG.info("a start has failed, and is repeated", failure);
+            failedStart = failure;
+        }
+        if (!next.close(CLOSE_LIMIT)) {
+            throw new AssertionError("the instance has not stopped within " + CLOSE_LIMIT);
+        }
+    }
+
+    /** Returns the application if its state is {@code RUNNING}. */
+    Optional<StreamsApp> running() {
+        if (ended.isDone()) {
+            ended.join();
         }
         return Optional.ofNullable(app).filter(started -> started.state() == StreamsApp.State.RUNNING);
     }
 
-    int starts() {
-        return starts;
+    @Override
+    public String toString() {
+        return "instance in state "
+                + Optional.ofNullable(app).map(StreamsApp::state).orElse(null) + ", failed start: " + failedStart;
     }
 
-    /** Stops the instance until the next {@link #keepAlive}. */
     @Override
     public void close() {
-        if (app != null && !app.close(CLOSE_LIMIT)) {
-            throw new AssertionError("the instance has not stopped within " + CLOSE_LIMIT);
-        }
-        app = null;
+        closed.countDown();
+        ended.join();
     }
 }
