@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -74,6 +75,24 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.InvalidTopicException if the name is invalid
      */
     void create(TopicSpec spec);
+
+    /**
+     * Creates topics with distinct names. Kafka gets one request for all of them. A topic that fails does not keep the
+     * others from being created.
+     *
+     * @return by name, what {@link #create} would have thrown for each topic that failed
+     */
+    default Map<String, RuntimeException> createAll(Collection<TopicSpec> specs) {
+        Map<String, RuntimeException> failures = new HashMap<>();
+        for (TopicSpec spec : specs) {
+            try {
+                create(spec);
+            } catch (ApiException failure) {
+                failures.put(spec.name(), failure);
+            }
+        }
+        return failures;
+    }
 
     /** Throws what {@link #create} would for a missing ACL, a policy or an existing topic, and changes nothing. */
     default void checkCreation(TopicSpec spec) {

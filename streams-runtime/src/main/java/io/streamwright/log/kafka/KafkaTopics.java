@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -221,38 +222,54 @@ record KafkaTopics(
     @Override
     public void checkCreation(TopicSpec spec) {
         contact.ensure();
-        createTopic(spec, new CreateTopicsOptions().validateOnly(true));
-    }
-
-    private void createTopic(TopicSpec spec, CreateTopicsOptions options) {
-        NewTopic topic =
-                new NewTopic(spec.name(), Optional.of(spec.partitions()), replicationFactor).configs(spec.config());
-        try {
-            await(admin.createTopics(Set.of(topic), options).all());
-        } catch (TopicExistsException byAnotherInstance) {
-            newTopics.created(spec.name());
-            throw byAnotherInstance;
-        } catch (TopicAuthorizationException refused) {
-            throw acls.explainTopic(refused, AclOperation.CREATE, Set.of(spec.name()));
-        }
+        throwAny(createTopics(List.of(spec), new CreateTopicsOptions().validateOnly(true)));
     }
 
     @Override
     public void create(TopicSpec spec) {
-        createTopic(spec, new CreateTopicsOptions());
-        awaitMetadata(
-                () -> hasLeaders(spec),
-                "topic " + spec.name() + " was created, but not all of its partitions have a leader");
-        newTopics.created(spec.name());
+        throwAny(createAll(List.of(spec)));
+    }
+
+    private static void throwAny(Map<String, RuntimeException> failures) {
+        if (!failures.isEmpty()) {
+            throw failures.values().iterator().next();
+        }
+    }
+
+    @Override
+    public Map<String, RuntimeException> createAll(Collection<TopicSpec> specs) {
+        Map<String, RuntimeException> failures = createTopics(specs, new CreateTopicsOptions());
+        awaitLeaders(specs.stream()
+                .filter(spec -> !failures.containsKey(spec.name()))
+                .collect(Collectors.toMap(TopicSpec::name, TopicSpec::partitions)));
+        return failures;
+    }
+
+    private Map<String, RuntimeException> createTopics(Collection<TopicSpec> specs, CreateTopicsOptions options) {
+        List<NewTopic> topics = specs.stream()
+                .map(spec -> new NewTopic(spec.name(), Optional.of(spec.partitions()), replicationFactor)
+                        .configs(spec.config()))
+                .toList();
+        Map<String, RuntimeException> failures = new HashMap<>();
+        admin.createTopics(topics, options).values().forEach((topic, response) -> {
+            try {
+                await(response);
+            } catch (TopicExistsException byAnotherInstance) {
+                newTopics.created(topic);
+                failures.put(topic, byAnotherInstance);
+            } catch (TopicAuthorizationException refused) {
+                failures.put(topic, acls.explainTopic(refused, AclOperation.CREATE, Set.of(topic)));
+            } catch (ApiException failure) {
+                failures.put(topic, failure);
+            }
+        });
+        return failures;
     }
 
     @Override
     public void growTo(String topic, int count) {
         createPartitions(topic, count, new CreatePartitionsOptions());
-        awaitMetadata(
-                () -> hasLeaders(new TopicSpec(topic, count, Map.of())),
-                "topic " + topic + " has grown, but not all of its partitions have a leader");
-        newTopics.created(topic);
+        awaitLeaders(Map.of(topic, count));
     }
 
     @Override
@@ -312,7 +329,8 @@ record KafkaTopics(
             throw acls.explainTopic(refused, AclOperation.DELETE, Set.of(topic));
         }
         seenPartitionCounts.remove(topic);
-        awaitMetadata(() -> !names().contains(topic), "topic " + topic + " was deleted, but brokers still know it");
+        awaitMetadata(
+                () -> !names().contains(topic), () -> "topic " + topic + " was deleted, but brokers still know it");
     }
 
     /**
@@ -320,9 +338,9 @@ record KafkaTopics(
      *
      * @param otherwise the message of the exception on a timeout
      */
-    private void awaitMetadata(BooleanSupplier propagated, String otherwise) {
+    private void awaitMetadata(BooleanSupplier propagated, Supplier<String> otherwise) {
         if (!pollUntil(propagated, CREATION_LIMIT)) {
-            throw new TimeoutException(otherwise + " after " + CREATION_LIMIT.toSeconds() + " s");
+            throw new TimeoutException(otherwise.get() + " after " + CREATION_LIMIT.toSeconds() + " s");
         }
     }
 
@@ -337,10 +355,27 @@ record KafkaTopics(
         return true;
     }
 
-    private boolean hasLeaders(TopicSpec spec) {
+    /** Waits until topics have the given numbers of partitions, each with a leader. */
+    private void awaitLeaders(Map<String, Integer> counts) {
+        if (counts.isEmpty()) {
+            return;
+        }
+        contact.ensure();
+        Set<String> pending = new TreeSet<>(counts.keySet());
+        awaitMetadata(
+                () -> {
+                    DescribeTopicsResult response = admin.describeTopics(Set.copyOf(pending));
+                    pending.removeIf(topic -> hasLeaders(response, topic, counts.getOrDefault(topic, 0)));
+                    return pending.isEmpty();
+                },
+                () -> "not all new partitions of topics " + pending + " have a leader");
+        counts.keySet().forEach(newTopics::created);
+    }
+
+    private boolean hasLeaders(DescribeTopicsResult response, String topic, int count) {
         try {
-            TopicDescription description = description(spec.name());
-            return description.partitions().size() >= spec.partitions()
+            TopicDescription description = description(response, topic);
+            return description.partitions().size() >= count
                     && description.partitions().stream()
                             .allMatch(partition -> partition.leader() != null
                                     && !partition.leader().isEmpty());

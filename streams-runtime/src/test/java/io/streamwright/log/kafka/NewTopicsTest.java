@@ -8,10 +8,13 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -19,11 +22,13 @@ import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +57,39 @@ final class NewTopicsTest {
 
             log.topics().delete(TOPIC.name());
             assertThat(log.topics().describe(TOPIC.name())).isEmpty();
+        }
+    }
+
+    @Test
+    void severalTopicsAreCreated_oneRequestAndFailuresByTopic() {
+        var requests = new AtomicInteger();
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Admin getAdmin(Map<String, Object> config) {
+                return new ForwardingAdmin(config) {
+                    @Override
+                    public CreateTopicsResult createTopics(Collection<NewTopic> topics, CreateTopicsOptions options) {
+                        requests.incrementAndGet();
+                        return super.createTopics(topics, options);
+                    }
+                };
+            }
+        };
+        try (LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
+            log.topics().create(new TopicSpec("bulk-old", 1, Map.of()));
+
+            var failures = log.topics()
+                    .createAll(List.of(
+                            new TopicSpec("bulk-old", 4, Map.of()),
+                            new TopicSpec("bulk-invalid", 1, Map.of("retention.ms", "long")),
+                            new TopicSpec("bulk-a", 2, Map.of()),
+                            new TopicSpec("bulk-b", 3, Map.of())));
+
+            assertThat(requests).hasValue(2);
+            assertThat(failures).containsOnlyKeys("bulk-old", "bulk-invalid");
+            assertThat(failures.get("bulk-old")).isInstanceOf(TopicExistsException.class);
+            assertThat(log.topics().partitionCounts(Set.of("bulk-old", "bulk-invalid", "bulk-a", "bulk-b")))
+                    .isEqualTo(Map.of("bulk-old", 1, "bulk-a", 2, "bulk-b", 3));
         }
     }
 
