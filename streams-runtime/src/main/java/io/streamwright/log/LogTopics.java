@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -41,6 +42,12 @@ public interface LogTopics {
      * Returns when the topic exists or the time is up. Other logs do nothing.
      */
     default void demand(String topic, Duration maxWait) {}
+
+    /**
+     * Ends each wait for the cluster's quota on creating and deleting partitions (KIP-599) once a condition is false. The call that has
+     * waited then throws {@link org.apache.kafka.common.errors.ThrottlingQuotaExceededException}.
+     */
+    default void waitForQuotaWhile(BooleanSupplier isWanted) {}
 
     /** Returns the names of the topics that this client may describe. Others are left out without any sign. */
     Set<String> names();

@@ -347,6 +347,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         logSettings.put(StreamsConfig.CLIENT_ID_CONFIG, clientId);
         LogClient log = logProvider.open(config.bootstrapServers(), logSettings);
         cleanup.add(log::close);
+        log.topics().waitForQuotaWhile(lifecycle::isActive);
         InstanceMetrics.addLog(metrics, log);
         startingMetrics = Dialect.CURRENT.createsResourcesEarly() ? log.unusedClientMetrics() : Map.of();
         TransactionErrorHandler handler = transactionHandler;

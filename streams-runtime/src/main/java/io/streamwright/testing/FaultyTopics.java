@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +40,11 @@ final class FaultyTopics implements LogTopics {
     @Override
     public void demand(String topic, Duration maxWait) {
         topics.demand(topic, maxWait);
+    }
+
+    @Override
+    public void waitForQuotaWhile(BooleanSupplier isWanted) {
+        topics.waitForQuotaWhile(isWanted);
     }
 
     @Override

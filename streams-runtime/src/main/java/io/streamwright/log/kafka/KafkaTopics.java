@@ -43,6 +43,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DeleteTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
@@ -103,7 +104,8 @@ record KafkaTopics(
         TransactionEnds ends,
         Map<String, Integer> seenPartitionCounts,
         Function<Duration, Producer<byte[], byte[]>> producers,
-        Clock clock)
+        Clock clock,
+        MutationQuota quota)
         implements LogTopics {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaTopics.class);
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
@@ -113,6 +115,40 @@ record KafkaTopics(
 
     /** How long a lookup of offsets waits for all partitions before it suspects that one is unavailable or deleted. */
     private static final long OFFSETS_WAIT_MS = 200;
+
+    KafkaTopics(
+            Admin admin,
+            AdminRequests requests,
+            Supplier<Admin> purgeAdmin,
+            ConnectionCheck contact,
+            BrokerSettings settings,
+            NewTopics newTopics,
+            AclFailures acls,
+            Optional<Short> replicationFactor,
+            TransactionEnds ends,
+            Map<String, Integer> seenPartitionCounts,
+            Function<Duration, Producer<byte[], byte[]>> producers,
+            Clock clock) {
+        this(
+                admin,
+                requests,
+                purgeAdmin,
+                contact,
+                settings,
+                newTopics,
+                acls,
+                replicationFactor,
+                ends,
+                seenPartitionCounts,
+                producers,
+                clock,
+                new MutationQuota(clock));
+    }
+
+    @Override
+    public void waitForQuotaWhile(BooleanSupplier isWanted) {
+        quota.waitWhile(isWanted);
+    }
 
     @Override
     public boolean areMadeByOthers() {
@@ -246,23 +282,30 @@ record KafkaTopics(
     }
 
     private Map<String, RuntimeException> createTopics(Collection<TopicSpec> specs, CreateTopicsOptions options) {
-        List<NewTopic> topics = specs.stream()
-                .map(spec -> new NewTopic(spec.name(), Optional.of(spec.partitions()), replicationFactor)
-                        .configs(spec.config()))
-                .toList();
+        Map<String, RuntimeException> failures = mutate(
+                specs.stream().map(TopicSpec::name).collect(Collectors.toSet()),
+                AclOperation.CREATE,
+                names -> admin.createTopics(
+                                specs.stream()
+                                        .filter(spec -> names.contains(spec.name()))
+                                        .map(spec -> new NewTopic(
+                                                        spec.name(), Optional.of(spec.partitions()), replicationFactor)
+                                                .configs(spec.config()))
+                                        .toList(),
+                                options.retryOnQuotaViolation(false))
+                        .values());
+        Maps.filterValues(failures, TopicExistsException.class::isInstance)
+                .keySet()
+                .forEach(newTopics::created);
+        return failures;
+    }
+
+    /** Sends a request that creates or deletes partitions, or validates that. Returns the failures by topic. */
+    private Map<String, RuntimeException> mutate(
+            Set<String> topics, AclOperation operation, Function<Set<String>, Map<String, KafkaFuture<Void>>> request) {
         Map<String, RuntimeException> failures = new HashMap<>();
-        admin.createTopics(topics, options).values().forEach((topic, response) -> {
-            try {
-                await(response);
-            } catch (TopicExistsException byAnotherInstance) {
-                newTopics.created(topic);
-                failures.put(topic, byAnotherInstance);
-            } catch (TopicAuthorizationException refused) {
-                failures.put(topic, acls.explainTopic(refused, AclOperation.CREATE, Set.of(topic)));
-            } catch (ApiException failure) {
-                failures.put(topic, failure);
-            }
-        });
+        quota.send(topics, request)
+                .forEach((topic, failure) -> failures.put(topic, acls.explainTopic(failure, operation, Set.of(topic))));
         return failures;
     }
 
@@ -279,12 +322,13 @@ record KafkaTopics(
 
     private void createPartitions(String topic, int count, CreatePartitionsOptions options) {
         if (description(topic).partitions().size() < count) {
-            try {
-                await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count)), options)
-                        .all());
-            } catch (TopicAuthorizationException refused) {
-                throw acls.explainTopic(refused, AclOperation.ALTER, Set.of(topic));
-            }
+            throwAny(mutate(
+                    Set.of(topic),
+                    AclOperation.ALTER,
+                    names -> admin.createPartitions(
+                                    Map.of(topic, NewPartitions.increaseTo(count)),
+                                    options.retryOnQuotaViolation(false))
+                            .values()));
         }
     }
 
@@ -323,11 +367,11 @@ record KafkaTopics(
     @Override
     public void delete(String topic) {
         newTopics.deleted(topic);
-        try {
-            await(admin.deleteTopics(Set.of(topic)).all());
-        } catch (TopicAuthorizationException refused) {
-            throw acls.explainTopic(refused, AclOperation.DELETE, Set.of(topic));
-        }
+        var options = new DeleteTopicsOptions().retryOnQuotaViolation(false);
+        throwAny(mutate(
+                Set.of(topic),
+                AclOperation.DELETE,
+                names -> admin.deleteTopics(names, options).topicNameValues()));
         seenPartitionCounts.remove(topic);
         awaitMetadata(
                 () -> !names().contains(topic), () -> "topic " + topic + " was deleted, but brokers still know it");

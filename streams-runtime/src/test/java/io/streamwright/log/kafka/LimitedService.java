@@ -88,7 +88,8 @@ public final class LimitedService extends DefaultKafkaClientSupplier {
                 }));
     }
 
-    private static Object result(Class<?> type, Map<?, ?> responses) {
+    /** Creates a result of the admin client whose constructor is not public. */
+    public static Object result(Class<?> type, Map<?, ?> responses) {
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(Map.class);
             constructor.setAccessible(true);
