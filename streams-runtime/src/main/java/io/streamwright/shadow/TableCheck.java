@@ -9,6 +9,7 @@ import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.control.TableOutput;
+import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
@@ -162,11 +164,34 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 + TableOutput.remedy(output);
     }
 
-    /** Returns why the shadow may have changed rows without writing them to its copy. */
+    /** Returns why the shadow may have changed rows that its copy does not show. */
     private Optional<String> gapInCopy(String output) {
         return described(own, output).stream()
                 .flatMap(table -> gapInCopy(output, table).stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> expiryIn(new ShadowTopics(shadow.id()).copyOf(output)));
+    }
+
+    /** Returns what a copy may have lost on a cluster that limits its retention. */
+    private Optional<String> expiryIn(String copy) {
+        ShadowRecord.Beginning beginning = record.beginning();
+        Map<TopicPartition, Long> starts = shadow.topics().startOffsets(shadow.application.partitionsOf(Set.of(copy)));
+        if (starts.entrySet().stream()
+                .anyMatch(start -> start.getValue() > beginning.endOffsets().getOrDefault(start.getKey(), 0L))) {
+            return Optional.of("retention has deleted records of its copy " + copy);
+        }
+        // Only after a savepoint does a key without a record in the copy count as unchanged.
+        long savedMs = beginning.saved().createdMs();
+        boolean mayLackTombstones = !starts.isEmpty()
+                && beginning.skipsInput()
+                && savedMs > 0
+                && shadow.topics().effectiveConfig(copy).isPresent()
+                && shadow.topics().tombstoneRetentionMs(copy).orElse(Long.MAX_VALUE)
+                        <= Clock.system().nowMs() - savedMs;
+        return mayLackTombstones
+                ? Optional.of("the shadow's savepoint is older than the delete.retention.ms of its copy " + copy
+                        + ", which may have lost tombstones (a shadow from a new savepoint has them all)")
+                : Optional.empty();
     }
 
     private Optional<String> gapInCopy(String output, TableOutput table) {

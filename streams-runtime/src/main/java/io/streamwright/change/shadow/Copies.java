@@ -5,7 +5,6 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.topology.ShadowTopics;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,9 +41,7 @@ public record Copies(ShadowTopics names, TopicCreation creation) {
         settings.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
         if (settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             // Without its tombstone, a deleted row looks like one that the shadow has never changed.
-            settings.put(
-                    TopicConfig.DELETE_RETENTION_MS_CONFIG,
-                    Long.toString(ChronoUnit.CENTURIES.getDuration().toMillis()));
+            settings.put(TopicConfig.DELETE_RETENTION_MS_CONFIG, TopicCreation.LONGEST_RETENTION_MS);
         }
         return settings;
     }

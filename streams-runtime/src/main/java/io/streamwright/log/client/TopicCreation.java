@@ -1,6 +1,7 @@
 package io.streamwright.log.client;
 
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.DELETE_RETENTION_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
@@ -8,6 +9,7 @@ import static org.apache.kafka.common.config.TopicConfig.SEGMENT_BYTES_CONFIG;
 
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -31,6 +34,12 @@ import org.apache.kafka.common.errors.TopicExistsException;
  * @param common the user's {@code topic.} settings, without the prefix
  */
 public record TopicCreation(LogTopics topics, Map<String, String> common) {
+    /** The {@code delete.retention.ms} of a topic that is to keep its tombstones and records as long as the cluster allows. */
+    public static final String LONGEST_RETENTION_MS =
+            Long.toString(ChronoUnit.CENTURIES.getDuration().toMillis());
+
+    private static final String YEAR_MS =
+            Long.toString(ChronoUnit.YEARS.getDuration().toMillis());
 
     /**
      * Returns the topic as the cluster would accept it, and changes nothing.
@@ -99,9 +108,12 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
             }
         });
         alternatives.add(Map.copyOf(settings));
-        boolean isCompacted = wanted.getOrDefault(CLEANUP_POLICY_CONFIG, "").contains("compact");
-        for (String name :
-                isCompacted ? List.of(RETENTION_BYTES_CONFIG) : List.of(RETENTION_BYTES_CONFIG, RETENTION_MS_CONFIG)) {
+        boolean isLongest = LONGEST_RETENTION_MS.equals(wanted.get(DELETE_RETENTION_MS_CONFIG));
+        boolean needsRetention =
+                !isLongest && wanted.getOrDefault(CLEANUP_POLICY_CONFIG, "").contains("compact");
+        for (String name : needsRetention
+                ? List.of(RETENTION_BYTES_CONFIG)
+                : List.of(RETENTION_BYTES_CONFIG, RETENTION_MS_CONFIG)) {
             settings.computeIfPresent(name, common::getOrDefault);
             alternatives.add(Map.copyOf(settings));
         }
@@ -113,8 +125,24 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
         for (Map<String, String> alternative : alternatives) {
             Map<String, String> anySegments = new HashMap<>(alternative);
             anySegments.compute(SEGMENT_BYTES_CONFIG, (name, preferred) -> common.get(name));
-            all.addAll(List.of(alternative, anySegments));
+            for (Map<String, String> each : List.of(alternative, anySegments)) {
+                all.add(each);
+                if (isLongest) {
+                    all.addAll(withShorterTombstoneRetentions(each));
+                }
+            }
         }
         return all;
+    }
+
+    /** Clusters do not tell their limit. So this returns the settings with a year, with the user's value, and with none. */
+    private List<Map<String, String>> withShorterTombstoneRetentions(Map<String, String> settings) {
+        return Stream.of(YEAR_MS, common.get(DELETE_RETENTION_MS_CONFIG), null)
+                .map(value -> {
+                    Map<String, String> shorter = new HashMap<>(settings);
+                    shorter.compute(DELETE_RETENTION_MS_CONFIG, (name, longest) -> value);
+                    return shorter;
+                })
+                .toList();
     }
 }
