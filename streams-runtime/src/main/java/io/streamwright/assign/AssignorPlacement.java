@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.TaskAssignmentException;
 import io.streamwright.loop.Causes;
@@ -20,7 +21,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.GroupAssignment;
@@ -44,6 +47,7 @@ public final class AssignorPlacement implements TaskPlacement {
     private final AssignmentConfigs configs;
     private final Supplier<Map<TaskId, TaskInfo>> describer;
     private final Ends ends;
+    private final Function<Set<TopicPartition>, Map<TopicPartition, Long>> starts;
     private SortedMap<TaskId, TaskInfo> tasks = new TreeMap<>();
 
     /**
@@ -52,13 +56,19 @@ public final class AssignorPlacement implements TaskPlacement {
      * @param describer supplies the application's current tasks
      * @param ends looks up changelog end offsets to compute task lags; not called if the group has one instance, and it
      *     has local state only for its active tasks
+     * @param starts looks up the start offsets of changelogs, since deleted records are no lag
      */
     public AssignorPlacement(
-            TaskAssignor assignor, AssignmentConfigs configs, Supplier<Map<TaskId, TaskInfo>> describer, Ends ends) {
+            TaskAssignor assignor,
+            AssignmentConfigs configs,
+            Supplier<Map<TaskId, TaskInfo>> describer,
+            Ends ends,
+            Function<Set<TopicPartition>, Map<TopicPartition, Long>> starts) {
         this.assignor = assignor;
         this.configs = configs;
         this.describer = describer;
         this.ends = ends;
+        this.starts = starts;
     }
 
     /**
@@ -100,8 +110,12 @@ public final class AssignorPlacement implements TaskPlacement {
         boolean isOneWithoutState = members.size() == 1
                 && members.values().iterator().next().positions().isEmpty();
         Map<TaskId, Long> endsOfTasks = isOneWithoutState ? Map.of() : endsOfTasks();
+        Map<TaskId, Long> startsOfTasks =
+                startsOf(Maps.filterValues(endsOfTasks, end -> end > configs.acceptableRecoveryLag())
+                        .keySet());
         SortedMap<String, ProcessDescription> descriptions = new TreeMap<>();
-        members.forEach((member, state) -> descriptions.put(member, description(member, state, endsOfTasks)));
+        members.forEach(
+                (member, state) -> descriptions.put(member, description(member, state, startsOfTasks, endsOfTasks)));
         TaskDistribution result = TaskDistribution.of(assignor, configs, tasks, descriptions.values());
         Map<String, Assignment> assignments = new TreeMap<>();
         Map<String, Set<TaskId>> active = new HashMap<>();
@@ -152,6 +166,25 @@ public final class AssignorPlacement implements TaskPlacement {
             LOG.warn("task lags are unavailable, assigning without them: {}", e.toString());
             return Map.of();
         }
+        return sumsByTask(known);
+    }
+
+    /** Returns the sum of the changelog start offsets of some tasks; empty if the lookup fails, which only overstates lags. */
+    private Map<TaskId, Long> startsOf(Set<TaskId> wanted) {
+        Set<TopicPartition> changelogs = tasks.values().stream()
+                .filter(task -> wanted.contains(task.id()))
+                .flatMap(AssignorPlacement::changelogs)
+                .map(TaskTopicPartition::topicPartition)
+                .collect(Collectors.toSet());
+        try {
+            return changelogs.isEmpty() ? Map.of() : sumsByTask(starts.apply(changelogs));
+        } catch (KafkaException e) {
+            LOG.warn("the start offsets of changelogs are unavailable, assigning without them: {}", e.toString());
+            return Map.of();
+        }
+    }
+
+    private Map<TaskId, Long> sumsByTask(Map<TopicPartition, Long> known) {
         Map<TaskId, Long> sums = new HashMap<>();
         tasks.forEach((id, task) -> changelogs(task)
                 .forEach(changelog -> sums.merge(id, known.getOrDefault(changelog.topicPartition(), 0L), Long::sum)));
@@ -162,12 +195,16 @@ public final class AssignorPlacement implements TaskPlacement {
         return task.topicPartitions().stream().filter(TaskTopicPartition::isChangelog);
     }
 
-    private static ProcessDescription description(String member, MemberState state, Map<TaskId, Long> ends) {
+    private static ProcessDescription description(
+            String member, MemberState state, Map<TaskId, Long> starts, Map<TaskId, Long> ends) {
         SortedSet<TaskId> standbys = new TreeSet<>(state.positions().keySet());
         standbys.removeAll(state.held());
         Map<TaskId, Long> lags = new HashMap<>();
-        ends.forEach((task, end) ->
-                lags.put(task, Math.max(0, end - state.positions().getOrDefault(task, 0L))));
+        ends.forEach((task, end) -> {
+            long position =
+                    Math.max(starts.getOrDefault(task, 0L), state.positions().getOrDefault(task, 0L));
+            lags.put(task, Math.max(0, end - position));
+        });
         state.held().forEach(task -> lags.put(task, 0L));
         return new ProcessDescription(
                 state.instance(),

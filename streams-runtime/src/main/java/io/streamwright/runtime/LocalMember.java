@@ -142,7 +142,8 @@ final class LocalMember implements RebalanceParticipant.Member {
                 AssignorPlacement.assignor(config),
                 AssignmentConfigs.of(config),
                 this::tasksToAssign,
-                (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources));
+                (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources),
+                changelogs -> log.topics().startOffsets(changelogs));
         var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.fingerprint());
         return new RebalanceParticipant(
                 settings.applicationId(), instance, this, leader, services.supervisor(), services.clock());

@@ -109,7 +109,8 @@ final class AssignmentSettingsTest {
                                 "app",
                                 layout.tasks(),
                                 partition -> Optional.of(Set.of(partition.partition() < TASKS / 2 ? "a" : "b"))),
-                        (changelogs, sources) -> Maps.toMap(changelogs, any -> CHANGELOG_END))
+                        (changelogs, sources) -> Maps.toMap(changelogs, any -> CHANGELOG_END),
+                        changelogs -> Map.of())
                 .place(members);
     }
 

@@ -119,7 +119,8 @@ class AssignorPlacementTest {
                         AssignorPlacement.assignor(config),
                         AssignmentConfigs.of(config),
                         () -> TaskInfos.of(blueprint(), "app", layout.tasks(), partition -> Optional.empty()),
-                        this::ends)
+                        this::ends,
+                        changelogs -> Map.of())
                 .place(members);
     }
 

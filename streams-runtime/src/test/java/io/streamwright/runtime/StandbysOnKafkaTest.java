@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.streamwright.KeyQueryMetadata;
 import io.streamwright.LagInfo;
 import io.streamwright.StoreQueryParameters;
@@ -17,7 +18,11 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.TaskId;
@@ -32,6 +37,7 @@ import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -39,6 +45,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -252,6 +259,63 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
             Long inSecond = StandbysOnKafkaTest.<Long>stale(second, "counts").get(key);
             assertThat(inFirst == null ? inSecond : inFirst).as(key).isEqualTo(3);
         }
+    }
+
+    @Test
+    void changelogIsTrimmed_newInstanceGetsTasksWithoutAWarmUp() throws Exception {
+        StreamsApp first = watch("first", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
+        trimChangelogOf(first);
+
+        StreamsApp second = watch("second", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
+
+        awaitShare(second, 2, 0);
+        assertThat(events).doesNotContain("second started");
+    }
+
+    @Test
+    void changelogIsTrimmedAfterTheAssignment_warmUpNeedNotWaitForTheNextProbe() throws Exception {
+        harness.close();
+        // The leader gets the start offsets from before the trimming. Standbys get theirs through requestOffsets.
+        harness = new AppHarness(
+                directory,
+                Proxies.<LogProvider, LogClient>mapping(
+                        LogProvider.class,
+                        Logs.installed(),
+                        "open",
+                        log -> Proxies.<LogClient, LogTopics>mapping(
+                                LogClient.class,
+                                log,
+                                "topics",
+                                topics -> Proxies.<LogTopics, Map<TopicPartition, Long>>mapping(
+                                        LogTopics.class,
+                                        topics,
+                                        "startOffsets",
+                                        starts -> Maps.transformValues(starts, any -> 0L)))),
+                KafkaBroker.shared().address());
+        StreamsApp first = watch("first", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
+        trimChangelogOf(first);
+
+        StreamsApp second = watch("second", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
+
+        awaitShare(second, 2, 0);
+        assertThat(events).contains("second PROMOTED");
+    }
+
+    /** Leaves two offsets in each partition, as the purge of expired windows may. */
+    private void trimChangelogOf(StreamsApp app) throws InterruptedException {
+        awaitShare(app, PARTITIONS, 0);
+        write();
+        write();
+        awaitCaughtUp(app);
+        String changelog = id + "-counts-changelog";
+        LogTopics topics = harness.log().topics();
+        topics.alterConfig(changelog, Map.of("cleanup.policy", "compact,delete"), Set.of());
+        List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
+                .mapToObj(number -> new TopicPartition(changelog, number))
+                .toList();
+        await().atMost(AppHarness.LONG)
+                .until(() -> topics.stableOffsets(partitions).equals(topics.endOffsets(partitions)));
+        topics.deleteRecordsBefore(Maps.transformValues(topics.endOffsets(partitions), end -> end - 2));
     }
 
     @Test

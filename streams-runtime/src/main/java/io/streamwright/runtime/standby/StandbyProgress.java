@@ -24,7 +24,9 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     private final StandbySupport support;
     private final Map<TopicPartition, StandbyTask> byChangelog = new HashMap<>();
     private final SetMultimap<TaskId, ChangelogCursor> started = LinkedHashMultimap.create();
-    /** The tasks whose lag exceeds {@code acceptable.recovery.lag}. */
+    /** The positions that the assignor knew when it gave the tasks to this instance. */
+    private final Map<TaskId, Long> assignedAt = new HashMap<>();
+    /** The tasks whose lag exceeds {@code acceptable.recovery.lag}, or did as the assignor saw it. */
     private final Set<TaskId> behind = new HashSet<>();
 
     StandbyProgress(StandbySupport support) {
@@ -34,6 +36,7 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     void opened(StandbyTask task) {
         task.replicas().forEach(store -> store.partitions().forEach(changelog -> byChangelog.put(changelog, task)));
         support.localState().reached(task.id(), task.positions());
+        assignedAt.put(task.id(), task.positions());
         support.localTasks().opened(task.view());
     }
 
@@ -41,6 +44,11 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     public void positioned(ChangelogCursor cursor) {
         StandbyTask task = taskOf(cursor);
         boolean isNew = started.put(task.id(), cursor);
+        // A store passes over deleted records without ever lagging, while the assignor may have counted them.
+        if (lagOf(task) + task.positions() - assignedAt.getOrDefault(task.id(), 0L)
+                > support.settings().acceptableLag()) {
+            behind.add(task.id());
+        }
         publish(task, cursor);
         if (isNew) {
             support.reports().started(cursor.partition(), cursor.store(), cursor.position());
@@ -57,6 +65,7 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     void suspended(StandbyTask task, SuspendReason reason) {
         byChangelog.values().removeIf(task::equals);
         behind.remove(task.id());
+        assignedAt.remove(task.id());
         for (ChangelogCursor cursor : started.removeAll(task.id())) {
             support.reports().suspended(cursor, reason);
         }
@@ -65,15 +74,19 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     private void publish(StandbyTask task, ChangelogCursor moved) {
         task.view().restoring(moved.store(), catchup(moved));
         support.localState().reached(task.id(), task.positions());
-        long lag = started.get(task.id()).stream()
-                .mapToLong(cursor -> catchup(cursor).missing())
-                .sum();
+        long lag = lagOf(task);
         if (lag > support.settings().acceptableLag()) {
             behind.add(task.id());
         } else if (behind.remove(task.id())) {
             LOG.info("standby task={} has caught up and may become active, lag={}", task.id(), lag);
             support.onCaughtUp().run();
         }
+    }
+
+    private long lagOf(StandbyTask task) {
+        return started.get(task.id()).stream()
+                .mapToLong(cursor -> catchup(cursor).missing())
+                .sum();
     }
 
     private StandbyTask taskOf(ChangelogCursor cursor) {
