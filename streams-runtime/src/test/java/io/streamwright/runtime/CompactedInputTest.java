@@ -71,6 +71,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
@@ -508,6 +509,41 @@ final class CompactedInputTest {
         compactStream("60000");
 
         assertThat(warningsAtGap(log, ageMs)).singleElement().asString().contains("without a record", "[sum]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "table", "load"})
+    void backlogOfTransactionsIsNotCompacted_onlyTheGapIsFetchedAgain(String reader) {
+        topology = reader.equals("stream") ? sumOfStream() : sumOfTable("none");
+        harness.write(
+                "in",
+                IntStream.range(0, 1_000)
+                        .mapToObj(key -> new ProducerRecord<>("in", null, 0L, "key" + key, "1"))
+                        .toList());
+        List<Long> fetchedOffsets = new ArrayList<>();
+        LogClient plain = withPolicy("delete");
+        LogTopics counted = Proxies.around(LogTopics.class, plain.topics(), (method, arguments, call) -> {
+            if (method.equals("intactEndOffset")) {
+                fetchedOffsets.add((long) arguments[2] - (long) arguments[1]);
+            }
+            return call.get();
+        });
+        InputWatch watch = watch(
+                Proxies.around(LogClient.class, plain, (method, arguments, call) -> {
+                    assertThat(method).isNotEqualTo("openReader");
+                    return method.equals("topics") ? counted : call.get();
+                }),
+                Runnable::run);
+
+        watch.found(new OffsetGap(
+                new TopicPartition("in", 0),
+                1,
+                99_000,
+                99_000,
+                true,
+                Optional.of(new OffsetGap.Load("table", 500)).filter(any -> reader.equals("load"))));
+
+        assertThat(fetchedOffsets).containsExactly(8L);
     }
 
     @Test

@@ -68,7 +68,7 @@ final class InputLookups {
         return Optional.ofNullable(tombstoneHorizons.get().get(partition));
     }
 
-    /** Returns false if an earlier search has covered the offset, since a topic that is not compacted loses no further record. */
+    /** Returns false if an earlier offset was searched, since a topic that is not compacted loses no further record. */
     boolean needsSearch(TopicPartition partition, long offset) {
         if (mayBeCompacted(partition.topic())) {
             searched.remove(partition);

@@ -122,7 +122,7 @@ public final class InputWatch implements GapChecks {
         return gap.hasMarkers() && gap.ageMs() < (policy == null ? LIVE_MS : Math.min(LIVE_MS, policy.overdueMs));
     }
 
-    /** The first check of a partition that is not compacted finds all that it has ever lost. */
+    /** A partition that is not compacted loses no further record, so its first check is its only one. */
     private boolean mayBeNewLoss(OffsetGap gap) {
         Policy policy = checked.get(Reader.of(gap));
         return policy == null || policy.mayBeCompacted;

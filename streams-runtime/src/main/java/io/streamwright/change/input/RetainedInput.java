@@ -48,6 +48,9 @@ public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and how far a command searches a stream without a suspicion. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
+    /** How far a task's gap is searched in a topic that is not compacted now. */
+    private static final long PROBE_OFFSETS = 8;
+
     /** Users raise {@code delete.retention.ms} after an outage, so a table is checked from this lag on, whatever the setting is now. */
     private static final long MIN_DELETE_RETENTION_MS = 60_000;
 
@@ -225,7 +228,7 @@ public final class RetainedInput {
 
     /** Returns what a task has probably missed that found no record at the offset. */
     List<InputLoss> lossesAtGap(OffsetGap gap, InputReaders readers, boolean isTable, State state) {
-        if (!lookups.needsSearch(partition, offset)) {
+        if (!lookups.needsSearch(partition, offset) || !mayBeOfCleaner(gap)) {
             return List.of();
         }
         List<InputLoss> losses = new ArrayList<>();
@@ -242,6 +245,17 @@ public final class RetainedInput {
             removedRecord(endOffset, state).ifPresent(removal -> losses.add(lossOfRecords(ofStreams, removal, true)));
         }
         return losses;
+    }
+
+    /**
+     * Returns false if a gap in a topic that is not compacted has only markers and aborted records. The topic may have been compacted once,
+     * but to rule that out would read each backlog of transactions twice.
+     */
+    private boolean mayBeOfCleaner(OffsetGap gap) {
+        long from = Math.max(gap.offset(), startOffset);
+        return mayBeCompacted()
+                || reportedCleanOffset().isPresent()
+                || removalIn(from, from + PROBE_OFFSETS).isPresent();
     }
 
     private boolean hasMissedDeletion(OffsetGap gap, State state) {
@@ -269,6 +283,7 @@ public final class RetainedInput {
         }
         // An expired tombstone is a gap of its own, which the task has yet to meet.
         return offset < endOffset
+                        && mayBeOfCleaner(gap)
                         && (isPastCompactionLag(gap)
                                 || removalIn(offset, endOffset)
                                         .filter(Removal::isProven)

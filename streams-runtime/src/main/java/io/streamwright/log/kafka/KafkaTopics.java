@@ -441,7 +441,9 @@ record KafkaTopics(
     @Override
     public OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
         return RemovedOffsets.findFirst(
-                offset -> RawFetch.send(purgeAdmin.get(), partition, offset, FETCH_LIMIT_MS), startOffset, endOffset);
+                offset -> RawFetch.send(purgeAdmin.get(), partition, offset, endOffset, FETCH_LIMIT_MS),
+                startOffset,
+                endOffset);
     }
 
     @Override

@@ -24,22 +24,31 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /** Fetches batches as the leader stores them, with the markers and aborted records that a consumer hides. It takes READ on the topic. */
 record RawFetch(
-        TopicPartition partition, long offset, @Override AdminApiLookupStrategy<TopicPartition> lookupStrategy)
+        TopicPartition partition,
+        long offset,
+        int maxBytes,
+        @Override AdminApiLookupStrategy<TopicPartition> lookupStrategy)
         implements AdminApiHandler<TopicPartition, PartitionData> {
     /** The last version that has the names of topics instead of their ids (KIP-516). */
     private static final short MAX_VERSION = 12;
 
     private static final int MAX_BYTES = 1 << 20;
+
+    /** Keeps the fetch of a short range small. */
+    private static final int BYTES_PER_OFFSET = 4 << 10;
+
     private static final int MAX_WAIT_MS = 500;
 
     /**
      * Returns the batches from an existing offset on. The first is whole, and the last may be cut off (KIP-74).
      *
+     * @param endOffset where the caller's interest ends, which only sizes the fetch
      * @throws ReflectiveOperationException if this admin client cannot send the request
      */
-    static ByteBuffer send(Admin admin, TopicPartition partition, long offset, int timeoutMs)
+    static ByteBuffer send(Admin admin, TopicPartition partition, long offset, long endOffset, int timeoutMs)
             throws ReflectiveOperationException {
-        var fetch = new RawFetch(partition, offset, LeaderRequests.create(PartitionLeaderStrategy.class));
+        int maxBytes = (int) Math.min(endOffset - offset, MAX_BYTES / BYTES_PER_OFFSET) * BYTES_PER_OFFSET;
+        var fetch = new RawFetch(partition, offset, maxBytes, LeaderRequests.create(PartitionLeaderStrategy.class));
         // The package of MemoryRecords differs between releases.
         Object records = FetchResponse.class
                 .getMethod("recordsOrFail", PartitionData.class)
@@ -55,10 +64,10 @@ record RawFetch(
     @Override
     public Collection<RequestAndKeys<TopicPartition>> buildRequest(int brokerId, Set<TopicPartition> partitions) {
         var from = new FetchRequest.PartitionData(
-                Uuid.ZERO_UUID, offset, FetchRequest.INVALID_LOG_START_OFFSET, MAX_BYTES, Optional.empty());
+                Uuid.ZERO_UUID, offset, FetchRequest.INVALID_LOG_START_OFFSET, maxBytes, Optional.empty());
         return List.of(new RequestAndKeys<>(
                 FetchRequest.Builder.forConsumer(MAX_VERSION, MAX_WAIT_MS, /* minBytes= */ 1, Map.of(partition, from))
-                        .setMaxBytes(MAX_BYTES),
+                        .setMaxBytes(maxBytes),
                 partitions));
     }
 

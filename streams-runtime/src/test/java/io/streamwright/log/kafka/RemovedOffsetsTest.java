@@ -67,7 +67,7 @@ final class RemovedOffsetsTest {
         Admin wrapped = Proxies.around(Admin.class, null, (method, arguments, call) -> call.get());
 
         assertThat(RemovedOffsets.findFirst(
-                        offset -> RawFetch.send(wrapped, new TopicPartition("in", 0), offset, 0), 0, 1))
+                        offset -> RawFetch.send(wrapped, new TopicPartition("in", 0), offset, 1, 0), 0, 1))
                 .isEmpty();
     }
 
