@@ -2,18 +2,24 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Lists;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.simulated.Proxies;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -94,6 +100,60 @@ final class FailedCallsTest extends RestoreFixture {
 
             assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("a batch is corrupt");
         }
+    }
+
+    /** A coordinator leaves out the topics that it may not describe just then, and a new one can be behind. */
+    @Test
+    void listOfOffsetsLacksTheSourceTopic_tableIsRestoredUpToTheOffsetOfItsTask() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.table(input, Materialized.as(STORE));
+        Topology optimized = builder.build(settings("disk", "topology.optimization", "all"));
+        harness.write(input, "a", "1", "b", "2");
+        run(optimized, "first disk");
+        LogProvider log = wrapping(client -> Proxies.<LogClient, LogTopics>mapping(
+                LogClient.class,
+                client,
+                "topics",
+                topics -> Proxies.mapping(LogTopics.class, topics, "lastCommittedOffsets", all -> Map.of())));
+
+        try (var app = new StreamsApp(optimized, settings("disk"), log)) {
+            app.start();
+
+            await().until(() -> app.state() == StreamsApp.State.RUNNING);
+            assertThat(List.of("a", "b")).map(store(app, STORE)::get).containsExactly("1", "2");
+        }
+    }
+
+    /** Follows the release notes, for a store that an earlier release has restored without some records. */
+    @Test
+    void restoreHasPassedOverRecords_restartKeepsTheHole_cleanUpRestoresAllRows() throws InterruptedException {
+        harness.write(input, "a", "1", "b", "2");
+        run(table(false), "first disk");
+        LogProvider lossy = wrapping(client -> Proxies.<LogClient, LogReader>mapping(
+                LogClient.class,
+                client,
+                "openReader",
+                reader -> Proxies.<LogReader, List<FetchedRecords>>mapping(
+                        LogReader.class, reader, "poll", polled -> Lists.transform(polled, this::withoutFirstRow))));
+        try (var earlier = new StreamsApp(table(false), settings("disk"), lossy)) {
+            earlier.start();
+            awaitCaughtUp(earlier);
+        }
+        assertThat(run(table(false), "disk")).containsOnlyKeys("b");
+
+        try (StreamsApp app = app(table(false), "disk")) {
+            app.cleanUp();
+            app.start();
+
+            assertThat(rows(app, STORE)).isEqualTo(Map.of("a", "1", "b", "2"));
+        }
+    }
+
+    private FetchedRecords withoutFirstRow(FetchedRecords fetched) {
+        List<LogRecord> kept = fetched.records().stream()
+                .filter(record -> !fetched.partition().equals(changelog) || record.offset() > 0)
+                .toList();
+        return new FetchedRecords(fetched.partition(), kept, fetched.nextOffset());
     }
 
     private static LogProvider wrapping(UnaryOperator<LogClient> wrapper) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.store.changelog.ChangelogFollower.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,14 +53,14 @@ record ChangelogBounds(
             Map<TopicPartition, Long> tombstoneHorizons,
             long timeMs,
             boolean mayRebuild,
-            boolean isGlobal) {
+            Role role) {
         List<TopicPartition> partitions = replica.partitions();
-        var committed = committedOffsets(lookups, groupId, replica);
+        var committed = committedOffsets(lookups, groupId, replica, role);
         var topicId = lookups.topicId(partitions.get(0));
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
         var ends = lookups.offsets(partitions, OffsetQuery.END);
-        var readableEnds = isGlobal ? stableOffsets(lookups, replica) : ends;
+        var readableEnds = role == Role.GLOBAL ? stableOffsets(lookups, replica) : ends;
         boolean mayLackWindows = mayRebuild && replica.firstLiveWindowMs().isPresent();
         var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.get(0)) > 0
                 ? lookups.wallClockRetentionMs(partitions.get(0))
@@ -100,16 +101,21 @@ record ChangelogBounds(
     }
 
     /**
-     * Looks up the committed offset of a source topic that serves as a changelog. Stable offsets are unavailable for as
-     * long as the active task commits, so they are requested only if the store seems to be ahead, which a commit whose
-     * markers are still being written would explain.
+     * Looks up the committed offset of a source topic that serves as a changelog. An active task needs the stable offset, at
+     * which it will read on: other lookups can be behind, and leave out a topic without an error.
+     *
+     * <p>Stable offsets are unavailable for as long as the active task commits. So a standby requests them only if its store
+     * seems to be ahead, which a commit whose markers are still being written would explain.
      */
     private static CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets(
-            PartitionLookups lookups, String groupId, Replica replica) {
+            PartitionLookups lookups, String groupId, Replica replica, Role role) {
         if (!replica.endsAtCommittedOffset()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         List<TopicPartition> sources = replica.partitions();
+        if (role == Role.RESTORE) {
+            return lookups.stableCommitted(groupId, sources);
+        }
         TopicPartition source = sources.get(0); // a task's store has one
         long position = replica.position(source);
         return lookups.lastCommitted(groupId, sources)

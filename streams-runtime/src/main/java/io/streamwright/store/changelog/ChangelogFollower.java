@@ -230,7 +230,7 @@ public final class ChangelogFollower implements AutoCloseable {
 
         private CompletableFuture<ChangelogBounds> lookUpBounds(boolean mayRebuild) {
             return ChangelogBounds.lookUp(
-                    lookups, groupId, replica, tombstoneHorizons(), clock.nowMs(), mayRebuild, role == Role.GLOBAL);
+                    lookups, groupId, replica, tombstoneHorizons(), clock.nowMs(), mayRebuild, role);
         }
 
         /** Does not block: only the embedded log reports horizons. */
