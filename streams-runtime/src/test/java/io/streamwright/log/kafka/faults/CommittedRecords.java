@@ -60,10 +60,25 @@ record CommittedRecords(FaultyCluster cluster) {
                         Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 
-    /** Returns the committed offsets of a group. */
+    /** Returns a group's offsets in some topics as a task reads them, once no transaction on them is pending. */
+    Map<TopicPartition, Long> stableOffsetsOf(String group, List<String> topics) {
+        Map<String, Object> settings = cluster.directSettings();
+        settings.put("group.id", group);
+        Set<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> endOffsets(topic).keySet().stream())
+                .collect(Collectors.toSet());
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            return numbersOf(consumer.committed(partitions, LIMIT));
+        }
+    }
+
+    /** Returns the committed offsets of a group, which can lack the latest commit. */
     Map<TopicPartition, Long> offsetsOf(String group) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = Futures.getUnchecked(
-                cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        return numbersOf(Futures.getUnchecked(
+                cluster.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
+    }
+
+    private static Map<TopicPartition, Long> numbersOf(Map<TopicPartition, OffsetAndMetadata> offsets) {
         return offsets.entrySet().stream()
                 .filter(entry -> entry.getValue() != null)
                 .collect(Collectors.toMap(

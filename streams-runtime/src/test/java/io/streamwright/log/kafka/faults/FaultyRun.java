@@ -76,7 +76,7 @@ final class FaultyRun implements AutoCloseable {
         this.backup = directory;
         this.counts = counts;
         this.random = new Random(new SplittableRandom(seed).nextLong());
-        this.orders = new Orders("seed-" + seed + "-app");
+        this.orders = new Orders("seed-" + seed + "-app", random.nextInt(4) == 0);
         this.judge = new OrdersJudge(cluster, orders);
         this.draw = new FaultDraw(seed, counts);
         Admin closedAdmin = FaultyAdmin.closedClient(cluster);

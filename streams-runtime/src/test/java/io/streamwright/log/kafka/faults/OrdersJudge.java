@@ -64,11 +64,11 @@ final class OrdersJudge {
         Map<String, String> rows = latest(input);
         Map<String, String> sums = sumsOf(input);
         assertSame("the output of the sums", latest(committed.of(orders.totals())), sums);
-        assertSame("the changelog of the rows", changelog(Orders.ROWS), rows);
+        checkChangelogOfRows(input);
         assertSame("the changelog of the sums", changelog(Orders.SUMS), sums);
         for (RestartedInstance instance : instances) {
             within(STORE_LIMIT)
-                    .ignoreException(InvalidStateStoreException.class)
+                    .ignoreExceptionsInstanceOf(InvalidStateStoreException.class)
                     .untilAsserted(() -> {
                         StreamsApp app =
                                 instance.running().orElseThrow(() -> new AssertionError(instance + " does not run"));
@@ -76,6 +76,12 @@ final class OrdersJudge {
                         assertSame("the store of the sums", contentOf(app, Orders.SUMS), sums);
                         assertSame("the global store", contentOf(app, Orders.NAMES), names);
                     });
+        }
+    }
+
+    private void checkChangelogOfRows(List<ConsumerRecord<String, String>> read) {
+        if (!orders.hasSourceTable()) {
+            assertSame("the changelog of the rows", changelog(Orders.ROWS), latest(read));
         }
     }
 
@@ -106,11 +112,12 @@ final class OrdersJudge {
 
     /** Checks that a restore has left exactly the state of the input before its offsets, and expects the other input to be copied again. */
     void checkRestored() {
-        Map<TopicPartition, Long> offsets = committed.offsetsOf(orders.id());
+        Map<TopicPartition, Long> offsets =
+                committed.stableOffsetsOf(orders.id(), List.of(orders.input(), orders.repartition()));
         List<ConsumerRecord<String, String>> input = committed.of(orders.input());
         List<ConsumerRecord<String, String>> read =
                 input.stream().filter(order -> isBefore(order, offsets)).toList();
-        assertSame("the restored rows", changelog(Orders.ROWS), latest(read));
+        checkChangelogOfRows(read);
         Map<String, String> sums = changelog(Orders.SUMS);
         committed.of(orders.repartition()).stream()
                 .filter(record -> !isBefore(record, offsets))
