@@ -38,8 +38,10 @@ final class FaultyAdmin extends FaultyClient {
         if (!call.method().getReturnType().getSimpleName().endsWith("Result")) {
             return callOrThrow(call, CHANCE, call.name().equals("close") ? List.of(unexpected()) : List.of());
         }
-        boolean isReadOnly = call.name().startsWith("describe") || call.name().startsWith("list");
-        Optional<Fault> drawn = draw.next(role + "." + call.name(), isReadOnly ? CHANCE : 10 * CHANCE);
+        // Changes are rare, and offsets decide where reading starts and ends.
+        boolean isRoutine =
+                call.name().matches("(describe|list).*") && !call.name().endsWith("Offsets");
+        Optional<Fault> drawn = draw.next(role + "." + call.name(), isRoutine ? CHANCE : 10 * CHANCE);
         if (drawn.isEmpty()) {
             return call.make();
         }

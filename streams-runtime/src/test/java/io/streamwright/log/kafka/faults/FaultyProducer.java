@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultyProducer extends FaultyClient {
     private static final double CHANCE_IN_A_TRANSACTION = 0.05;
+    private static final double CHANCE_OF_A_COMMIT = 0.2;
 
     private final Producer<byte[], byte[]> producer;
     private volatile @Nullable RuntimeException failedCallback;
@@ -62,7 +63,8 @@ final class FaultyProducer extends FaultyClient {
             failedCallback = null;
         }
         double chance = call.name().contains("Transaction") ? CHANCE_IN_A_TRANSACTION : CHANCE;
-        return callOrThrow(call, chance, failuresOf(call.name()));
+        return callOrThrow(
+                call, call.name().equals("commitTransaction") ? CHANCE_OF_A_COMMIT : chance, failuresOf(call.name()));
     }
 
     @Override
