@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.ReaderOptions;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -33,7 +35,8 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A reader whose consumer fails, before or after a call has taken effect. A poll has three steps of ten records. */
 final class KafkaReaderTest {
@@ -41,8 +44,8 @@ final class KafkaReaderTest {
     private static final int STEP_RECORDS = 10;
     private static final int END_OFFSET = 100;
     private static final int LEADER_EPOCH = 7;
-    private static final RuntimeException REFUSED = new SaslAuthenticationException("refused");
 
+    private final KafkaException refused = new SaslAuthenticationException("refused");
     private final List<FailingConsumer> consumers = new ArrayList<>();
     private final List<OffsetAndMetadata> seeks = new ArrayList<>();
     /** By the number of the call, counting all calls of all consumers. */
@@ -52,42 +55,41 @@ final class KafkaReaderTest {
     private int calls;
     private final KafkaReader reader = open();
 
+    static Stream<Arguments> twoCalls() {
+        return Lists.<Object>cartesianProduct(List.of(false, true), range(1, 11), range(1, 6)).stream()
+                .map(values -> Arguments.of(values.toArray()));
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anyTwoCallsFail_eachRecordIsReturnedOnce_andAFailureIsThrown(boolean isAfterEffect) {
-        for (int first = 1; first <= 10; first++) {
-            for (int second = first + 1; second <= first + 5; second++) {
-                var trial = new KafkaReaderTest();
-                (isAfterEffect ? trial.failuresAfter : trial.failuresBefore).put(first, REFUSED);
-                trial.failuresAfter.put(second, REFUSED);
-                List<Long> offsets = new ArrayList<>();
-                List<KafkaException> thrown = new ArrayList<>();
+    @MethodSource("twoCalls")
+    void anyTwoCallsFail_eachRecordIsReturnedOnce_andAFailureIsThrown(
+            boolean isAfterEffect, long first, long distance) {
+        (isAfterEffect ? failuresAfter : failuresBefore).put((int) first, refused);
+        failuresAfter.put((int) (first + distance), refused);
+        List<Long> offsets = new ArrayList<>();
+        List<KafkaException> thrown = new ArrayList<>();
 
-                while (trial.reader.position(PARTITION) < END_OFFSET) {
-                    try {
-                        offsets.addAll(trial.poll());
-                    } catch (KafkaException failure) {
-                        thrown.add(failure);
-                    }
-                    assertThat(trial.reader.position(PARTITION)).isEqualTo(offsets.size());
-                    trial.reader
-                            .lag(PARTITION)
-                            .ifPresent(lag -> assertThat(lag).isEqualTo(END_OFFSET - offsets.size()));
-                }
-
-                assertThat(offsets).as("calls %d and %d", first, second).isEqualTo(range(0, END_OFFSET));
-                assertThat(thrown).containsOnly((KafkaException) REFUSED);
+        while (reader.position(PARTITION) < END_OFFSET) {
+            try {
+                offsets.addAll(poll());
+            } catch (KafkaException failure) {
+                thrown.add(failure);
             }
+            assertThat(reader.position(PARTITION)).isEqualTo(offsets.size());
+            reader.lag(PARTITION).ifPresent(lag -> assertThat(lag).isEqualTo(END_OFFSET - offsets.size()));
         }
+
+        assertThat(offsets).isEqualTo(range(0, END_OFFSET));
+        assertThat(thrown).containsOnly(refused);
     }
 
     @Test
     void laterStepFails_earlierRecordsAreReturned_nextPollThrows_seekHasTheLeaderEpoch() {
         assertThat(poll()).isEqualTo(range(0, 30));
-        failuresAfter.put(calls + 2, REFUSED);
+        failuresAfter.put(calls + 2, refused);
 
         assertThat(poll()).isEqualTo(range(30, 40));
-        assertThatThrownBy(this::poll).isSameAs(REFUSED);
+        assertThatThrownBy(this::poll).isSameAs(refused);
         assertThat(poll()).isEqualTo(range(40, 70));
         assertThat(Iterables.getLast(seeks)).isEqualTo(new OffsetAndMetadata(40, Optional.of(LEADER_EPOCH), ""));
     }
@@ -131,9 +133,9 @@ final class KafkaReaderTest {
     void seekFails_consumerIsReplaced() {
         poll();
         reader.seek(PARTITION, 5);
-        failuresBefore.put(calls + 1, REFUSED);
+        failuresBefore.put(calls + 1, refused);
 
-        assertThatThrownBy(this::poll).isSameAs(REFUSED);
+        assertThatThrownBy(this::poll).isSameAs(refused);
 
         assertThat(poll()).isEqualTo(range(5, 35));
         assertThat(consumers).map(MockConsumer::closed).containsExactly(true, false);
@@ -142,8 +144,8 @@ final class KafkaReaderTest {
     @Test
     void pollFailsAndLeavesThePartitionPaused_nextPollResumesIt() {
         poll();
-        failuresAfter.put(calls + 1, REFUSED);
-        assertThatThrownBy(this::poll).isSameAs(REFUSED);
+        failuresAfter.put(calls + 1, refused);
+        assertThatThrownBy(this::poll).isSameAs(refused);
         consumers.get(0).pause(Set.of(PARTITION));
 
         assertThat(poll()).isEqualTo(range(30, 60));

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -63,18 +64,18 @@ final class WireProxy implements Closeable {
             broker.setTcpNoDelay(true);
             var unused = threads.submit(() -> forwardResponses(broker, client, inFlight));
             for (String user = ""; ; ) {
-                ByteBuffer request = read(client);
-                ApiKeys type = ApiKeys.forId(request.getShort(API_KEY_AT));
+                byte[] request = read(client);
+                ApiKeys type = ApiKeys.forId(ByteBuffer.wrap(request).getShort(API_KEY_AT));
                 if (type == ApiKeys.SASL_AUTHENTICATE) {
-                    Matcher login = LOGIN.matcher(new String(request.array(), ISO_8859_1));
+                    Matcher login = LOGIN.matcher(new String(request, ISO_8859_1));
                     user = login.find() ? login.group(1) : user;
                 }
                 Fate fate = fates.apply(user, type);
                 if (fate.losesRequest) {
                     return null;
                 }
-                inFlight.put(request.getInt(REQUEST_ID_AT), fate);
-                broker.getOutputStream().write(request.array());
+                inFlight.put(ByteBuffer.wrap(request).getInt(REQUEST_ID_AT), fate);
+                broker.getOutputStream().write(request);
             }
         }
     }
@@ -83,25 +84,25 @@ final class WireProxy implements Closeable {
             throws IOException, InterruptedException {
         try (client) {
             while (true) {
-                ByteBuffer response = read(broker);
-                Fate fate = inFlight.remove(response.getInt(RESPONSE_ID_AT));
+                byte[] response = read(broker);
+                Fate fate = inFlight.remove(ByteBuffer.wrap(response).getInt(RESPONSE_ID_AT));
                 if (fate.losesResponse) {
                     return null;
                 }
                 TimeUnit.NANOSECONDS.sleep(fate.delay.toNanos());
-                client.getOutputStream().write(response.array());
+                client.getOutputStream().write(response);
             }
         }
     }
 
     /** Returns the next request or response, which begins with its size. */
-    private static ByteBuffer read(Socket socket) throws IOException {
+    private static byte[] read(Socket socket) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         byte[] prefix = new byte[Integer.BYTES];
         in.readFully(prefix);
         int size = ByteBuffer.wrap(prefix).getInt();
-        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size).put(prefix);
-        in.readFully(frame.array(), Integer.BYTES, size);
+        byte[] frame = Arrays.copyOf(prefix, Integer.BYTES + size);
+        in.readFully(frame, Integer.BYTES, size);
         return frame;
     }
 
