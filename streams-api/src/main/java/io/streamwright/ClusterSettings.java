@@ -53,7 +53,8 @@ final class ClusterSettings {
                     300_000,
                     0,
                     LOW,
-                    "How long clients go without metadata before they return to the bootstrap servers."),
+                    "How long clients go without metadata before they return to the bootstrap servers."
+                            + " The default of admin clients is their request timeout plus 10 s, and up to that they return only then."),
             Setting.flag(
                     CommonClientConfigs.METADATA_CLUSTER_CHECK_ENABLE_CONFIG,
                     true,

@@ -62,7 +62,8 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
         this.settings = settings;
         this.supplier = supplier;
         try {
-            this.admin = construct("an admin client", settings.admin(), supplier::getAdmin);
+            Map<String, Object> config = settings.admin();
+            this.admin = AdminRebootstrap.onlyTimed(construct("an admin client", config, supplier::getAdmin), config);
         } catch (KafkaException failure) {
             throw wrongSetting("the admin client", failure);
         }
@@ -96,7 +97,7 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
 
     @Override
     public Admin getAdmin(Map<String, Object> config) {
-        return create("an admin client", config, supplier::getAdmin);
+        return AdminRebootstrap.onlyTimed(create("an admin client", config, supplier::getAdmin), config);
     }
 
     @Override

@@ -49,6 +49,9 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     private static final long BROKER_LIST_MAX_AGE_MS = 2_000;
 
+    /** A rebootstrap closes an admin client's connections, so one frozen broker must not cause it. See {@link AdminRebootstrap}. */
+    private static final long REBOOTSTRAP_MARGIN_MS = 10_000;
+
     /**
      * The default {@code metadata.max.age.ms} of producers. Otherwise each one that was idle would wait for a frozen
      * broker in its turn, long after the cluster has replaced it. With many producers it grows, so that together they
@@ -102,7 +105,17 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     Map<String, Object> backgroundAdmin() {
         Map<String, Object> settings = clients().admin(clientName() + "-admin");
         settings.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        settings.putIfAbsent(AdminRebootstrap.TRIGGER_MS, defaultTriggerMs(settings));
         return settings;
+    }
+
+    private static long defaultTriggerMs(Map<String, Object> admin) {
+        return number(admin, AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS) + REBOOTSTRAP_MARGIN_MS;
+    }
+
+    /** Returns whether an admin client without metadata returns to the bootstrap servers as soon as by default. */
+    static boolean rebootstrapsSoon(Map<String, Object> admin) {
+        return number(admin, AdminRebootstrap.TRIGGER_MS, Long.MAX_VALUE) <= defaultTriggerMs(admin);
     }
 
     int adminTimeoutMs() {
