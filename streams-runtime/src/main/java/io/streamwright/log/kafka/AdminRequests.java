@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
@@ -39,6 +40,7 @@ final class AdminRequests {
 
     private final Admin admin;
     private final int requestTimeoutMs;
+    private final LongSupplier roundTripMs;
     private final Clock clock;
 
     private @Nullable KafkaFuture<Collection<Node>> listing;
@@ -50,7 +52,12 @@ final class AdminRequests {
     private long responseMs;
 
     AdminRequests(Admin admin, int requestTimeoutMs, Clock clock) {
+        this(admin, requestTimeoutMs, () -> 0, clock);
+    }
+
+    AdminRequests(Admin admin, int requestTimeoutMs, LongSupplier roundTripMs, Clock clock) {
         this.admin = admin;
+        this.roundTripMs = roundTripMs;
         this.requestTimeoutMs = requestTimeoutMs;
         this.clock = clock;
     }
@@ -64,8 +71,13 @@ final class AdminRequests {
         return Ints.saturatedCast(requestTimeoutMs + MARGIN * responseMs);
     }
 
+    /** Returns the time that the distance adds to a call: a round trip each for the queue, a lookup and the request. */
+    long travelMs() {
+        return Math.min(requestTimeoutMs, MARGIN * roundTripMs.getAsLong());
+    }
+
     private synchronized long lateAfterMs() {
-        return Math.max(MIN_LATE_MS, MARGIN * responseMs);
+        return Math.max(MIN_LATE_MS + travelMs(), MARGIN * responseMs);
     }
 
     private synchronized void respondedAfter(long waitedMs) {

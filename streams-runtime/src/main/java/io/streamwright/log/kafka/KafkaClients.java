@@ -9,6 +9,7 @@ import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.kafka.access.LoadedKeyStores;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -18,7 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.KafkaAdminClient;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
@@ -50,6 +53,9 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     private final LoadedKeyStores keyStores = new LoadedKeyStores();
     private final Set<Role> created = ConcurrentHashMap.newKeySet();
     private final Admin admin;
+    private final AdminPool pool;
+    private final List<FurtherAdmin> pooled = new ArrayList<>();
+    private final FurtherAdmin purgeAdmin;
     private final KnownBrokers brokers;
 
     /**
@@ -67,13 +73,44 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
         } catch (KafkaException failure) {
             throw wrongSetting("the admin client", failure);
         }
-        this.brokers = new KnownBrokers(admin, clock);
+        for (int number = 1; number <= AdminPool.MAX_FURTHER_CLIENTS; number++) {
+            pooled.add(new FurtherAdmin(this, Integer.toString(number + 1), settings.admin()));
+        }
+        this.purgeAdmin = new FurtherAdmin(this, "purge", settings.backgroundAdmin());
+        this.pool = new AdminPool(admin, count -> background.execute(() -> connectFurtherAdmins(count)), clock);
+        this.brokers = new KnownBrokers(admin(), clock);
         background.execute(brokers::follow);
     }
 
-    /** Returns the first admin client, which is closed with this. */
+    /** Connecting takes four round trips, for which no call should wait. */
+    private void connectFurtherAdmins(int count) {
+        try {
+            for (FurtherAdmin each : pooled.subList(0, count)) {
+                Admin further = each.get();
+                var unused = further.describeCluster().nodes().whenComplete((nodes, failure) -> pool.add(further));
+            }
+            purgeAdmin.get();
+        } catch (KafkaException failure) {
+            LOG.info("the distant cluster gets fewer admin clients: {}", failure.toString());
+        }
+    }
+
+    /** Returns the admin client for usual requests, which is closed with this. One that the application has wrapped is not pooled. */
     Admin admin() {
-        return admin;
+        return admin instanceof KafkaAdminClient ? pool.asClient() : admin;
+    }
+
+    /**
+     * Returns the admin client for slow requests, which is closed with this. A leader holds {@code DeleteRecords}, and so its
+     * connection, until even the replicas that are out of sync have deleted.
+     */
+    Supplier<Admin> purgeAdmin() {
+        return purgeAdmin;
+    }
+
+    /** Returns how long a response takes at least; 0 if that is not known yet. */
+    long roundTripMs() {
+        return pool.roundTripMs();
     }
 
     /** Creates a further admin client, whose client id ends in {@code -purpose}. Pass it to {@link #release} in the end. */
@@ -202,6 +239,8 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     @Override
     public void close() {
         brokers.close();
+        purgeAdmin.close();
+        pooled.forEach(FurtherAdmin::close);
         admin.close(Duration.ZERO);
     }
 

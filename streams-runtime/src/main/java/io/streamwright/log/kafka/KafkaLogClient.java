@@ -63,10 +63,6 @@ final class KafkaLogClient implements LogClient {
     private final KafkaClients clients;
     private final Admin admin;
     private final AdminRequests requests;
-
-    /** A leader holds {@code DeleteRecords}, and so its connection, until even the replicas that are out of sync have deleted. */
-    private final FurtherAdmin purgeAdmin;
-
     private final KafkaTopics topics;
     private final TopicLimits limits;
     private final OffsetLimits offsetLimits;
@@ -88,15 +84,14 @@ final class KafkaLogClient implements LogClient {
         this.settings = settings;
         this.clock = clock;
         this.admin = clients.admin();
-        this.requests = new AdminRequests(admin, settings.adminTimeoutMs(), clock);
-        this.purgeAdmin = new FurtherAdmin(clients, "purge", settings.backgroundAdmin());
+        this.requests = new AdminRequests(admin, settings.adminTimeoutMs(), clients::roundTripMs, clock);
         this.ends = new TransactionEnds(requests, clock);
         this.transactionLog = new TransactionLogCheck(admin, requests.timeoutMs());
         NewTopics newTopics = new NewTopics(clock);
         this.topics = new KafkaTopics(
                 admin,
                 requests,
-                purgeAdmin,
+                clients.purgeAdmin(),
                 new ConnectionCheck(
                         settings.address(),
                         settings.admin(),
@@ -401,7 +396,6 @@ final class KafkaLogClient implements LogClient {
         steps.add(blockingCalls::close);
         steps.add(ends::close);
         steps.add(this::awaitProducersClosed);
-        steps.add(purgeAdmin::close);
         steps.add(clients::close);
         LastSteps.take(steps);
     }

@@ -597,9 +597,9 @@ record KafkaTopics(
                         .toCompletableFuture());
     }
 
-    private static boolean succeedsPromptly(KafkaFuture<?> request) {
+    private boolean succeedsPromptly(KafkaFuture<?> request) {
         try {
-            request.get(OFFSETS_WAIT_MS, TimeUnit.MILLISECONDS);
+            request.get(OFFSETS_WAIT_MS + requests.travelMs(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | java.util.concurrent.TimeoutException reportedByPartition) {
             return false;

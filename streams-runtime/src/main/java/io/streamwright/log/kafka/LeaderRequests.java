@@ -22,8 +22,9 @@ final class LeaderRequests {
      *
      * @throws ReflectiveOperationException if this admin client has no such driver
      */
-    static <V> V call(Admin admin, TopicPartition partition, AdminApiHandler<TopicPartition, V> handler, int timeoutMs)
+    static <V> V call(Admin client, TopicPartition partition, AdminApiHandler<TopicPartition, V> handler, int timeoutMs)
             throws ReflectiveOperationException {
+        Admin admin = AdminPool.unwrap(client);
         if (!(admin instanceof KafkaAdminClient)) {
             throw new NoSuchMethodException(admin.getClass().getName() + ".invokeDriver");
         }
