@@ -1,9 +1,13 @@
 package io.streamwright.log.client;
 
+import com.google.common.collect.Sets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,14 +19,17 @@ import org.apache.kafka.common.TopicPartition;
  * Merges the lookups that arrive while a request is being sent into the next request. Each topic has requests of its
  * own, because a missing topic or ACL fails a whole request.
  *
- * <p>A lookup never joins a request that was already started, so its result is not older than the call. Occupies at
- * most one thread of the executor. Thread-safe: one lock, which is not held during requests.
+ * <p>A lookup never joins a request that was already started, so its result is not older than the call. A few topics
+ * are looked up at once, each on a thread of the executor. Thread-safe: one lock, which is not held during requests.
  */
 final class BatchedLookup<V> {
+    private static final int MAX_SENDERS = 4;
+
     private final Executor calls;
     private final Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<V>>> request;
     private final Map<String, Map<TopicPartition, CompletableFuture<V>>> waitingByTopic = new LinkedHashMap<>();
-    private boolean sending;
+    private final Set<String> inFlight = new HashSet<>();
+    private int senders;
 
     /**
      * Creates a lookup with nothing to send.
@@ -37,7 +44,7 @@ final class BatchedLookup<V> {
     /** Returns the values of the partitions; complete on return if the executor uses the calling thread. */
     CompletableFuture<Map<TopicPartition, V>> get(Collection<TopicPartition> partitions) {
         Map<TopicPartition, CompletableFuture<V>> results = new HashMap<>();
-        if (enqueue(partitions, results)) {
+        for (int starts = enqueue(partitions, results); starts > 0; starts--) {
             try {
                 calls.execute(() -> drain(request));
             } catch (RejectedExecutionException closed) {
@@ -49,9 +56,10 @@ final class BatchedLookup<V> {
         return PartitionLookups.all(results);
     }
 
-    /** Returns whether the caller must start to send. */
-    private synchronized boolean enqueue(
+    /** Returns how many senders the caller must start. */
+    private synchronized int enqueue(
             Collection<TopicPartition> partitions, Map<TopicPartition, CompletableFuture<V>> results) {
+        int sendableBefore = sendable().size();
         for (TopicPartition partition : partitions) {
             results.put(
                     partition,
@@ -59,13 +67,18 @@ final class BatchedLookup<V> {
                             .computeIfAbsent(partition.topic(), topic -> new HashMap<>())
                             .computeIfAbsent(partition, any -> new CompletableFuture<>()));
         }
-        boolean starts = !sending && !partitions.isEmpty();
-        sending |= starts;
+        int starts = Math.min(sendable().size() - sendableBefore, MAX_SENDERS - senders);
+        senders += starts;
         return starts;
     }
 
+    /** A topic has one request at a time, so that its further lookups gather. */
+    private Set<String> sendable() {
+        return Sets.difference(waitingByTopic.keySet(), inFlight);
+    }
+
     private void drain(Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<V>>> sender) {
-        for (var batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+        for (var batch = nextBatch(Map.of()); !batch.isEmpty(); batch = nextBatch(batch)) {
             try {
                 forward(sender.apply(Set.copyOf(batch.keySet())), batch);
             } catch (RuntimeException | Error failure) {
@@ -74,15 +87,16 @@ final class BatchedLookup<V> {
         }
     }
 
-    private synchronized Map<TopicPartition, CompletableFuture<V>> nextBatch() {
-        var topics = waitingByTopic.values().iterator();
-        sending = topics.hasNext();
-        if (!sending) {
+    /** Returns a sender's next batch. An empty one ends the sender. */
+    private synchronized Map<TopicPartition, CompletableFuture<V>> nextBatch(Map<TopicPartition, ?> sent) {
+        sent.keySet().forEach(partition -> inFlight.remove(partition.topic()));
+        Optional<String> topic = sendable().stream().findFirst();
+        if (topic.isEmpty()) {
+            senders--;
             return Map.of();
         }
-        Map<TopicPartition, CompletableFuture<V>> batch = topics.next();
-        topics.remove();
-        return batch;
+        inFlight.add(topic.get());
+        return Objects.requireNonNull(waitingByTopic.remove(topic.get()));
     }
 
     private void forward(
