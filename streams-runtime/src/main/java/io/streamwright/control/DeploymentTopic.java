@@ -59,9 +59,9 @@ public record DeploymentTopic(LogClient log, String applicationId) {
         return nameFor(applicationId);
     }
 
-    /** Takes the application's {@code topic.} settings. */
-    public void createIfMissing(Map<String, String> common) {
-        new TopicCreation(log.topics(), common).createIfMissing(specFor(applicationId, common));
+    /** Takes the application's {@code topic.} settings, and returns whether it has created the topic. */
+    public boolean createIfMissing(Map<String, String> common) {
+        return new TopicCreation(log.topics(), common).createIfMissing(specFor(applicationId, common));
     }
 
     /**

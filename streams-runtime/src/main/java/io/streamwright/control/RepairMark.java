@@ -2,8 +2,13 @@ package io.streamwright.control;
 
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogTopics;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Says that a restore, rescale or reset has begun and not finished, so that the application has only part of its state.
@@ -26,19 +31,36 @@ public record RepairMark(Command command, long savepointMs) {
     }
 
     public static Optional<RepairMark> find(LogTopics topics, String applicationId, Deployment deployment) {
+        return find(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
+    }
+
+    private static Optional<RepairMark> find(
+            Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
+            Supplier<Set<String>> topics,
+            String applicationId,
+            Deployment deployment) {
         return deployment
                 .mark()
-                .or(() -> topics.lastCommittedOffsets(applicationId).values().stream()
+                .or(() -> committed.get().values().stream()
                         .flatMap(offset -> parse(offset.metadata()).stream())
                         .findAny())
-                .or(() -> topics.names().contains(formerTopicOf(applicationId))
+                .or(() -> topics.get().contains(formerTopicOf(applicationId))
                         ? Optional.of(new RepairMark(Command.RESTORE, 0))
                         : Optional.empty());
     }
 
     /** Throws an {@link IncompatibleDeploymentException} if there is a mark. */
     public static void refuseStart(LogTopics topics, String applicationId, Deployment deployment) {
-        Optional<RepairMark> mark = find(topics, applicationId, deployment);
+        refuseStart(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
+    }
+
+    /** The same for a caller that needs the application's last offsets and the list of topics too. */
+    public static void refuseStart(
+            Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
+            Supplier<Set<String>> topics,
+            String applicationId,
+            Deployment deployment) {
+        Optional<RepairMark> mark = find(committed, topics, applicationId, deployment);
         if (mark.isPresent()) {
             throw new IncompatibleDeploymentException(mark.get().explain(applicationId));
         }

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,14 +97,16 @@ final class InstanceStart {
         RebalanceParticipant participant = member.createParticipant();
 
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
-        topics.createInternal(layout.current());
+        topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
         deleteReplacedState();
         topics.lookUpOutputs(verified.isShadow());
         Joined joined = joinGroup(member, participant, remainsInGroup);
 
         DiskSpaceWait diskSpace = useStateDirectory(joined);
+        Supplier<RunHistory> history =
+                steps.begin("look up the history", log.blockingCalls(), () -> lookUpHistory(verified.deployment()));
         checkOffsets(verified, joined);
-        Engine engine = openEngine(verified, joined);
+        Engine engine = openEngine(verified, joined, history);
         topics.purgeWindowChangelogs(engine.purge()); // after joining, because Kafka Streams would not purge them
         Standbys standbys = createStandbys(layout, joined, engine);
         var workers = new WorkerPool(engine, layout, standbys, member.directories(), threads.workers());
@@ -211,7 +214,7 @@ final class InstanceStart {
                         verified.layout().current().internalTopics()));
     }
 
-    private Engine openEngine(Verified verified, Joined joined) {
+    private Engine openEngine(Verified verified, Joined joined, Supplier<RunHistory> history) {
         DeploymentCheck deployment = verified.deployment();
         deployment.readings().start(threads.background());
         cleanup.add(deployment.readings()::close);
@@ -226,7 +229,7 @@ final class InstanceStart {
                 joined.membership(),
                 settings.task().time(),
                 new Engine.Threads(threads.loops(), threads.background(), threads.work()),
-                steps.call("look up the history", () -> lookUpHistory(deployment)),
+                history.get(),
                 cleanup);
         engine.showRowsTo(deployment.rowReaders());
         return engine;

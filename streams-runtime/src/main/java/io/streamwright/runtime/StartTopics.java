@@ -157,11 +157,13 @@ final class StartTopics {
                 services.settings().strictness());
     }
 
-    void createInternal(TaskLayout layout) {
+    /** Creates the missing internal topics. Unless the log is known to give topics ids, they may also get substitutes. */
+    void createInternal(TaskLayout layout, boolean logHasIds) {
         var ids = new RecordedIds(log.forBookkeeping(), applicationId);
+        Runnable creation = () -> createMissing(layout);
         steps.run(
                 "create the internal topics",
-                () -> ids.assignAround(() -> createMissing(layout), layout, config, services.clock()));
+                logHasIds ? creation : () -> ids.assignAround(creation, layout, config, services.clock()));
     }
 
     private void createMissing(TaskLayout layout) {
@@ -175,9 +177,10 @@ final class StartTopics {
                 .finiteRetentionsMs(services.topology(), applicationId);
         setup.createMissing(
                 layout.internalTopics(),
-                topic -> creation.create(Optional.ofNullable(finiteMs.get(topic.name()))
+                creation,
+                topic -> Optional.ofNullable(finiteMs.get(topic.name()))
                         .map(ms -> retention.choose(topic, ms))
-                        .orElse(topic)));
+                        .orElse(topic));
     }
 
     void lookUpOutputs(boolean isShadow) {

@@ -65,6 +65,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,8 +115,9 @@ public final class DeploymentCheck {
     private Set<String> impaired = Set.of();
     private boolean needsRecording;
     private boolean needsAgeLimits;
-    private boolean hasJoined;
+    private boolean isCheckedSinceJoin;
     private boolean ignoresPartitioner;
+    private boolean hasSeenTopicIds;
     // Volatile: read without the lock.
     private volatile String topicId = "";
     private volatile DeploymentImage image;
@@ -226,12 +228,12 @@ public final class DeploymentCheck {
      * @throws IncompatibleDeploymentException if another instance has recorded incompatible stores in the meantime
      */
     public synchronized void record() {
-        if (!hasJoined) { // a command may have begun since the verification
-            RepairMark.refuseStart(topics, applicationId, Deployment.EMPTY);
-            hasJoined = true;
-        }
         if (needsRecording) {
             write();
+        }
+        if (!isCheckedSinceJoin) { // a command may have begun since the verification
+            RepairMark.refuseStart(topics, applicationId, Deployment.EMPTY);
+            isCheckedSinceJoin = true;
         }
         if (needsAgeLimits) { // only now do the new topics exist
             fills.obey(AgeLimits.of(fills.plan(), topic -> settingsOf(topic.resolve(applicationId))));
@@ -253,11 +255,18 @@ public final class DeploymentCheck {
 
     private void write() {
         try {
-            deploymentTopic.createIfMissing(config.topicSettings());
-            deploymentTopic.read(); // an instance that may not read the record must not write it
-            writer.settle();
-
+            boolean isNew = deploymentTopic.createIfMissing(config.topicSettings());
+            // An instance that may not read the record must not write it. Reading throws the reason.
+            if (!isNew && deploymentTopic.hasOpenTransaction()) {
+                deploymentTopic.read();
+                writer.fence();
+            }
             Comparison comparison = compatibleComparison();
+            isCheckedSinceJoin = true;
+            if (image.presence() == DeploymentImage.Presence.HIDDEN) {
+                deploymentTopic.read();
+                throw new TimeoutException("the ACLs of topic " + deploymentTopic.name() + " have just changed");
+            }
             if (comparison.hasChanges()) {
                 writer.replace(comparison.before(), comparison.after());
             }
@@ -292,6 +301,11 @@ public final class DeploymentCheck {
                     denied.toString());
         }
         needsRecording = false;
+    }
+
+    /** Returns whether the check has shown that the log gives its topics ids. */
+    public synchronized boolean hasSeenTopicIds() {
+        return hasSeenTopicIds;
     }
 
     /** Returns the image that the last check has read. */
@@ -340,8 +354,8 @@ public final class DeploymentCheck {
     }
 
     /** A topic of the last deployment that the ACLs now hide may hold pending work, so it counts as existing. */
-    private Set<String> existingTopics(Map<String, StoreRecord> before) {
-        Set<String> existing = new HashSet<>(topics.names());
+    private Set<String> existingTopics(Set<String> listed, Map<String, StoreRecord> before) {
+        Set<String> existing = new HashSet<>(listed);
         for (String topic : RecordedTopics.derivedFrom(
                         Maps.filterValues(before, store -> !store.isOrphaned()).values())
                 .internal()
@@ -361,17 +375,19 @@ public final class DeploymentCheck {
         // Without READ on the topic, the application runs as it does without the topic, and record() says so.
         image = deploymentTopic.readIfAllowed();
         Deployment recorded = image.deployment();
-        RepairMark.refuseStart(topics, applicationId, recorded);
+        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
+                Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
+        Supplier<Set<String>> listed = Suppliers.memoize(topics::names);
+        RepairMark.refuseStart(committed, listed, applicationId, recorded);
         Map<String, StoreRecord> before = recorded.stores();
-        Set<String> existing = existingTopics(before);
+        Set<String> existing = existingTopics(listed.get(), before);
         RecordedTopics written = new RoleCheck(config, image, topics).verify(existing, ownTopics);
         InputReaders readers = InputReaders.of(topology, layout, applicationId);
         Map<String, Uuid> ids = topicIds(readers, existing);
+        hasSeenTopicIds = ids.values().stream().anyMatch(id -> !id.equals(Uuid.ZERO_UUID));
         Map<String, StoreRecord> after = describeStores(readers, ids);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
-        var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
-        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
-                Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
+        var compatibility = new StoreCompatibility(topics, committed, existing, layout);
         var missed = new MissedInput(topology, layout, committed, before);
         Stream.concat(
                         stores.values().stream().map(DeclaredStore::topic),

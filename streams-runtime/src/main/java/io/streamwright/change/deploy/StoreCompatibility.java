@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreCompatibility {
     private final LogTopics topics;
-    private final String applicationId;
+    private final Supplier<Map<TopicPartition, OffsetAndMetadata>> lastCommitted;
     private final Set<String> existingTopics;
     private final Map<String, Integer> inputs;
 
-    StoreCompatibility(LogTopics topics, String applicationId, Set<String> existingTopics, TaskLayout layout) {
+    StoreCompatibility(
+            LogTopics topics,
+            Supplier<Map<TopicPartition, OffsetAndMetadata>> lastCommitted,
+            Set<String> existingTopics,
+            TaskLayout layout) {
         this.topics = topics;
-        this.applicationId = applicationId;
+        this.lastCommitted = lastCommitted;
         this.existingTopics = existingTopics;
         this.inputs = layout.inputPartitions(any -> true);
     }
@@ -163,9 +169,7 @@ final class StoreCompatibility {
      * their stream time as offset metadata, here and in Kafka Streams; tools commit no metadata.
      */
     private boolean hasProcessed(Set<String> sources) {
-        return Maps.filterKeys(topics.lastCommittedOffsets(applicationId), input -> sources.contains(input.topic()))
-                .values()
-                .stream()
+        return Maps.filterKeys(lastCommitted.get(), input -> sources.contains(input.topic())).values().stream()
                 .anyMatch(committed ->
                         committed.offset() > 0 && !committed.metadata().isEmpty());
     }

@@ -66,6 +66,26 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
     }
 
     /**
+     * Creates topics that were found missing, with one request unless the cluster refuses their settings.
+     *
+     * @param created is told of each, except those that another client has created meanwhile
+     */
+    public void createAll(List<TopicSpec> wanted, Consumer<TopicSpec> created) {
+        Map<String, RuntimeException> failures = wanted.isEmpty() ? Map.of() : topics.createAll(wanted);
+        wanted.stream().filter(topic -> !failures.containsKey(topic.name())).forEach(created);
+        for (TopicSpec topic : wanted) {
+            RuntimeException failure = failures.get(topic.name());
+            if (failure instanceof ApiException refusal && Refusals.isOfSettings(refusal)) {
+                if (create(topic)) {
+                    created.accept(topic);
+                }
+            } else if (failure != null && !(failure instanceof TopicExistsException)) {
+                throw failure;
+            }
+        }
+    }
+
+    /**
      * Repeats a request that creates or validates a topic with each choice of settings, until one is accepted.
      *
      * @param isDisposable whether any retention will do

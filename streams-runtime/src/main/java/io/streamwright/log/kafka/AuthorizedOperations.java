@@ -84,7 +84,7 @@ record AuthorizedOperations(Admin admin, NewTopics newTopics) {
     }
 
     /** A description proves DESCRIBE, so one without any operation comes from a service that leaves the field out. */
-    private static Optional<Set<AclOperation>> reported(@Nullable Set<AclOperation> operations) {
+    static Optional<Set<AclOperation>> reported(@Nullable Set<AclOperation> operations) {
         return Optional.ofNullable(operations).filter(allowed -> !allowed.isEmpty());
     }
 

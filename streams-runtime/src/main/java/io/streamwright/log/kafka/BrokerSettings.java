@@ -1,6 +1,8 @@
 package io.streamwright.log.kafka;
 
 import com.google.common.primitives.Longs;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,11 +13,16 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +85,49 @@ final class BrokerSettings {
         return ofTopic(topic).map(settings -> values(settings, entry -> true));
     }
 
+    /** Describes several topics with their settings, in two requests. A topic for which one of them is refused is left out. */
+    Map<TopicDescription, Map<String, String>> effectiveOfTopics(Set<String> names) {
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        Map<String, TopicDescription> topics =
+                successes(admin.describeTopics(names, options).topicNameValues());
+        Map<TopicDescription, Map<String, String>> found = new HashMap<>();
+        Set<ConfigResource> allowed = new HashSet<>();
+        for (TopicDescription topic : topics.values()) {
+            if (deniesSettings(AuthorizedOperations.reported(topic.authorizedOperations()))) {
+                found.put(topic, Map.of());
+            } else {
+                describable.add(topic.name());
+                allowed.add(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+            }
+        }
+        if (!allowed.isEmpty()) {
+            KafkaFailures.unlessRefused(
+                            () -> successes(admin.describeConfigs(allowed).values()))
+                    .orElse(Map.of())
+                    .forEach((topic, settings) -> found.put(topics.get(topic.name()), values(settings, entry -> true)));
+        }
+        return found;
+    }
+
+    private static <K, V> Map<K, V> successes(Map<K, KafkaFuture<V>> responses) {
+        Map<K, V> results = new HashMap<>();
+        responses.forEach((key, response) -> {
+            try {
+                results.put(key, KafkaFailures.await(response));
+            } catch (TimeoutException outage) {
+                throw outage;
+            } catch (ApiException refused) {
+                LOG.debug("{} needs a request of its own", key, refused);
+            }
+        });
+        return results;
+    }
+
+    private static boolean deniesSettings(Optional<Set<AclOperation>> allowed) {
+        return allowed.filter(known -> !known.contains(AclOperation.DESCRIBE_CONFIGS))
+                .isPresent();
+    }
+
     /** Returns a topic's overrides of broker settings; empty if they cannot be read. */
     Optional<Map<String, String>> ownOfTopic(String topic) {
         return ofTopic(topic)
@@ -119,10 +169,7 @@ final class BrokerSettings {
 
     private Optional<Config> ofTopic(String topic) {
         if (!describable.contains(topic)
-                && new AuthorizedOperations(admin, newTopics)
-                        .of(ResourceType.TOPIC, topic)
-                        .filter(allowed -> !allowed.contains(AclOperation.DESCRIBE_CONFIGS))
-                        .isPresent()) {
+                && deniesSettings(new AuthorizedOperations(admin, newTopics).of(ResourceType.TOPIC, topic))) {
             return Optional.empty();
         }
         describable.add(topic);

@@ -37,6 +37,9 @@ final class OtherMembers {
     private final Clock clock;
     private long metNanos = NOBODY;
     private boolean hasJoined;
+
+    /** Set when the group was found free of Kafka Streams, until a join is rejected. A join takes several polls. */
+    private boolean mayTry;
     // Volatile: written by the membership thread, read by the joining thread.
     private volatile boolean isWaiting;
 
@@ -58,7 +61,8 @@ final class OtherMembers {
      * rejected join as a fatal error. In doubt, and when the wait is over, the join is tried, so only the broker refuses.
      */
     boolean shouldDelayJoin() {
-        if (hasJoined || !hasKafkaStreams()) {
+        mayTry = mayTry || hasJoined || !hasKafkaStreams();
+        if (mayTry) {
             return false;
         }
         startWaiting();
@@ -85,6 +89,7 @@ final class OtherMembers {
      * @throws InconsistentGroupProtocolException if they have outlasted their session timeout
      */
     void met(InconsistentGroupProtocolException refusal) {
+        mayTry = false;
         startWaiting();
         if (isOverdue()) {
             isWaiting = false;

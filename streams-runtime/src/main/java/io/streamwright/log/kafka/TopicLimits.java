@@ -1,10 +1,12 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,8 +80,25 @@ final class TopicLimits {
     }
 
     private Limit load(String topic) {
-        Limit limit = Limit.of(
-                topics.partitionCount(topic), topics.effectiveConfig(topic).orElse(Map.of()));
+        return keep(
+                topic,
+                Limit.of(
+                        topics.partitionCount(topic),
+                        topics.effectiveConfig(topic).orElse(Map.of())));
+    }
+
+    /** Loads the limits that are not cached together. A topic that fails is left to {@link #load}. */
+    private void loadAll(Set<String> wanted) {
+        Set<String> missing = Sets.difference(wanted, known.keySet()).immutableCopy();
+        if (!missing.isEmpty()) {
+            topics.settings()
+                    .effectiveOfTopics(missing)
+                    .forEach((topic, settings) ->
+                            keep(topic.name(), Limit.of(topic.partitions().size(), settings)));
+        }
+    }
+
+    private Limit keep(String topic, Limit limit) {
         Limit former = known.put(topic, limit);
         if (former != null) {
             former.isOutdated.set(true);
@@ -95,6 +114,7 @@ final class TopicLimits {
      * @param load names the changelogs and other topics that the producer writes
      */
     OptionalInt partitionsOf(WriterLoad load) {
+        loadAll(Sets.union(load.changelogs(), load.topics()));
         try {
             load.changelogs().forEach(topic -> of(new TopicPartition(topic, 0)));
             int partitions = load.changelogs().size();

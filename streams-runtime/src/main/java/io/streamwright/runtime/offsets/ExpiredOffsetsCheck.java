@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
@@ -87,8 +88,10 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         if (internal.isEmpty()) {
             return Set.of();
         }
-        var internalEnds = log.topics().requestOffsets(internal, OffsetQuery.STABLE);
+        var internalLookup = BoundedLookup.send(
+                log.blockingCalls(), () -> log.topics().requestOffsets(internal, OffsetQuery.STABLE));
         var inputEnds = log.topics().requestOffsets(union(candidates, Uncommitted::inputs), OffsetQuery.END);
+        var internalEnds = await(internalLookup);
         var changelogEnds = Maps.filterKeys(internalEnds, partition -> !inputEnds.containsKey(partition));
         await(all(changelogEnds).completeOnTimeout(Map.of(), CHANGELOG_WAIT_MS, TimeUnit.MILLISECONDS));
         Set<TopicPartition> silent = Set.copyOf(

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.topics;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
@@ -11,6 +12,7 @@ import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -95,22 +97,24 @@ public final class TopicSetup implements TopicCatalog {
      * expected partition counts are kept for partitioning output.
      */
     public void createMissing(List<TopicSpec> internalTopics) {
-        createMissing(internalTopics, new TopicCreation(topics, Map.of())::create);
+        createMissing(internalTopics, new TopicCreation(topics, Map.of()), topic -> topic);
     }
 
-    /** As {@link #createMissing(List)}, with a function that creates a topic, and returns false if it exists by now. */
-    public void createMissing(List<TopicSpec> internalTopics, Predicate<TopicSpec> creation) {
-
+    /** As {@link #createMissing(List)}, with a function that chooses the settings of each missing topic. */
+    public void createMissing(List<TopicSpec> internalTopics, TopicCreation creation, UnaryOperator<TopicSpec> choice) {
+        internalTopics.forEach(topic -> internalPartitions.put(topic.name(), topic.partitions()));
+        Map<String, Integer> existing = topics.partitionCounts(Lists.transform(internalTopics, TopicSpec::name));
+        List<TopicSpec> missing = new ArrayList<>();
         for (TopicSpec topic : internalTopics) {
-            internalPartitions.put(topic.name(), topic.partitions());
-            if (partitionCount(topic.name()).isEmpty()) {
-                create(topic, creation);
+            if (!existing.containsKey(topic.name())) {
+                missing.add(choice.apply(topic));
             } else if (topics.unconfirmedConfig(topic.name()).equals(ONLY_COMPACTED)
                     && topic.config().entrySet().containsAll(ONLY_COMPACTED.entrySet())
                     && !topic.config().containsKey(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)) {
                 topics.confirmConfig(topic.name()); // its store needs only the latest value of each key
             }
         }
+        creation.createAll(missing, TopicSetup::logCreated);
     }
 
     /**
@@ -205,13 +209,14 @@ public final class TopicSetup implements TopicCatalog {
                             : " and " + StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG
                                     + " is off; create it, or switch that on"));
         }
-        create(new TopicSpec(topic, defaultPartitions, Map.of()), new TopicCreation(topics, Map.of())::create);
+        var spec = new TopicSpec(topic, defaultPartitions, Map.of());
+        if (new TopicCreation(topics, Map.of()).create(spec)) {
+            logCreated(spec);
+        }
         return partitionCount(topic).orElse(defaultPartitions);
     }
 
-    private static void create(TopicSpec topic, Predicate<TopicSpec> creation) {
-        if (creation.test(topic)) {
-            LOG.info("topic created name={} partitions={}", topic.name(), topic.partitions());
-        }
+    private static void logCreated(TopicSpec topic) {
+        LOG.info("topic created name={} partitions={}", topic.name(), topic.partitions());
     }
 }
