@@ -36,23 +36,33 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
 
     /** In a container, the JVM reports the container's limit. */
     private static OptionalLong totalOfProcess() {
-        // jlink can leave the module out.
-        if (ModuleLayer.boot().findModule("jdk.management").isEmpty()
+        if (!hasManagement()
                 || !(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
             return OptionalLong.empty();
         }
-        return OptionalLong.of(Math.min(system.getTotalMemorySize(), maxRamOption()));
+        return OptionalLong.of(
+                Math.min(system.getTotalMemorySize(), givenOption("MaxRAM").orElse(Long.MAX_VALUE)));
     }
 
-    private static long maxRamOption() {
+    /** Returns this process's limit of direct buffers, which by default is that of the heap. */
+    public static long directBytesOfProcess() {
+        Optional<Long> given = hasManagement() ? givenOption("MaxDirectMemorySize") : Optional.empty();
+        return given.orElse(Runtime.getRuntime().maxMemory());
+    }
+
+    /** jlink can leave the module out. */
+    private static boolean hasManagement() {
+        return ModuleLayer.boot().findModule("jdk.management").isPresent();
+    }
+
+    private static Optional<Long> givenOption(String name) {
         try {
             return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
-                    .map(jvm -> jvm.getVMOption("MaxRAM"))
+                    .map(jvm -> jvm.getVMOption(name))
                     .filter(option -> option.getOrigin() != VMOption.Origin.DEFAULT)
-                    .map(option -> Long.valueOf(option.getValue()))
-                    .orElse(Long.MAX_VALUE);
+                    .map(option -> Long.valueOf(option.getValue()));
         } catch (IllegalArgumentException jvmWithoutThatOption) {
-            return Long.MAX_VALUE;
+            return Optional.empty();
         }
     }
 

@@ -10,6 +10,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.MemoryBudget;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the bootstrap servers
  * @param config the application's settings
+ * @param directBytes the JVM's limit of direct buffers
  */
-record KafkaLogSettings(String address, Map<String, ?> config) {
+record KafkaLogSettings(String address, Map<String, ?> config, long directBytes) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
 
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
@@ -95,6 +97,15 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         config = new HashMap<>(config); // may hold nulls
     }
 
+    KafkaLogSettings(String address, Map<String, ?> config) {
+        this(address, config, MemoryBudget.directBytesOfProcess());
+    }
+
+    DirectMemory directMemory() {
+        return new DirectMemory(
+                directBytes, Ints.saturatedCast(number(config, StreamsConfig.NUM_STREAM_THREADS_CONFIG, 1)));
+    }
+
     Map<String, Object> admin() {
         Map<String, Object> settings = backgroundAdmin();
         settings.putIfAbsent(AdminClientConfig.METADATA_MAX_AGE_CONFIG, BROKER_LIST_MAX_AGE_MS);
@@ -147,9 +158,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 clients().loneConsumer(clientName() + "-consumer-" + number + ending, prefixOf(options));
         PollLimits limits = pollLimits(options);
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, limits.stepRecords());
-        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, limits.bytes());
-        settings.putIfAbsent(
-                ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int) HeapShare.FETCH_OF_A_PARTITION.bytes());
+        long fittingBytes = directMemory().fetchBytes(settings);
+        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, (int) Math.min(limits.bytes(), fittingBytes));
+        settings.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int)
+                Math.min(HeapShare.FETCH_OF_A_PARTITION.bytes(), fittingBytes));
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         if (isBounded) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
@@ -310,9 +322,11 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return clients().producer(clientName());
     }
 
-    private static void sizeBuffers(Map<String, Object> producer, ProducerSizing sizing) {
+    private void sizeBuffers(Map<String, Object> producer, ProducerSizing sizing) {
         long bufferBytes = number(producer, ProducerConfig.BUFFER_MEMORY_CONFIG, sizing.shareBytes());
-        int defaultBatchBytes = Math.min(sizing.batchBytes(bufferBytes), maxRequestBytes(producer));
+        long directShareBytes = directMemory().producerBytes(producer) / sizing.producers();
+        int defaultBatchBytes =
+                Math.min(sizing.batchBytes(Math.min(bufferBytes, directShareBytes)), maxRequestBytes(producer));
         producer.putIfAbsent(ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
         long batchBytes = number(producer, ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
         if (compresses(producer) && sizing.maxMessageBytes() < batchBytes) {
