@@ -122,6 +122,14 @@ public interface LogClient extends AutoCloseable {
         return this;
     }
 
+    /**
+     * Returns an id that tells this log from any to which its offsets may be mirrored; empty if it has none. Within one log, a topic's id
+     * changes only when the topic is recreated. The first call may block.
+     */
+    default Optional<String> clusterId() {
+        return Optional.empty();
+    }
+
     /** Returns whether a group can have more than one member. */
     default boolean hasSharedGroups() {
         return false;

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupCommitSupport;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -70,6 +72,7 @@ final class KafkaLogClient implements LogClient {
     private final TransactionEnds ends;
     private final TransactionLogCheck transactionLog;
     private final BlockingCalls blockingCalls;
+    private final Supplier<Optional<String>> clusterId = Suppliers.memoize(this::lookUpClusterId);
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
     private final Map<ReaderOptions, SpareConsumer> spares = new ConcurrentHashMap<>();
     private final Set<KafkaWriter> writers = ConcurrentHashMap.newKeySet();
@@ -126,6 +129,15 @@ final class KafkaLogClient implements LogClient {
     public LogTopics topics() {
         checkOpen();
         return topics;
+    }
+
+    @Override
+    public Optional<String> clusterId() {
+        return clusterId.get();
+    }
+
+    private Optional<String> lookUpClusterId() {
+        return Optional.ofNullable(KafkaFailures.await(admin.describeCluster().clusterId()));
     }
 
     @Override
