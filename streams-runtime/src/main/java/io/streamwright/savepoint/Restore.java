@@ -17,6 +17,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.InputTopicIds;
 import io.streamwright.task.input.PendingGaps;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.sink.FormerTopic;
@@ -224,6 +225,9 @@ record Restore(
             return metadata;
         }
         MovedTimes.adapt(time.saved(), input.topic(), plan.newNames);
+        if (plan.replacedInputs.contains(input.topic())) {
+            InputTopicIds.removeFrom(time.saved());
+        }
         if (plan.shadow.startsOver()) { // the original checks its own gaps, and they make no difference between the two
             PendingGaps.removeFrom(time.saved(), input);
         }

@@ -1,7 +1,6 @@
 package io.streamwright.task;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.MetricGroup;
@@ -481,7 +480,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public Future<?> prepareRewind(Map<TopicPartition, OffsetAndMetadata> committed) {
-        return inputs.startOffsets().prepare(Sets.difference(inputs(), committed.keySet()));
+        return inputs.prepare(inputs(), committed);
     }
 
     @Override

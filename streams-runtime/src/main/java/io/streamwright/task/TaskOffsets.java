@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -49,6 +50,7 @@ final class TaskOffsets {
         this.inputs = inputs;
         this.time = time;
         this.maxMetadataLength = limit.forTask(time.table());
+        keepers.add(inputs.topicIds().keeper(input -> of(inputs.queues().queue(input))));
     }
 
     /** Adds a keeper, when the task is built or its processors start. */
@@ -140,12 +142,17 @@ final class TaskOffsets {
      *     have offsets, and its progress counts only when all of them show it
      */
     boolean rewind(Map<TopicPartition, OffsetAndMetadata> committed, Runnable initProcessors) {
+        lookUp(() -> {
+            inputs.topicIds().rewind(committed);
+            return true;
+        });
         boolean commitsStart = false;
         Map<TopicPartition, Long> offsets = new HashMap<>();
         SavedTimes saved = new SavedTimes();
         for (InputQueue queue : inputs.queues().all()) {
             OffsetAndMetadata position = committed.get(queue.partition());
-            long offset = position == null ? startOffset(queue.partition()) : position.offset();
+            long offset =
+                    position == null ? lookUp(() -> inputs.startOffsets().of(queue.partition())) : position.offset();
             CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
             inputs.rewind(queue, offset, metadata.partitionTime());
             queue.setHandedRecords(metadata.saved().get(SavedTimes.HANDED_RECORDS, 0));
@@ -168,11 +175,11 @@ final class TaskOffsets {
         return commitsStart;
     }
 
-    private long startOffset(TopicPartition partition) {
+    private static <T> T lookUp(Supplier<T> result) {
         try {
-            return inputs.startOffsets().of(partition);
+            return result.get();
         } catch (StreamsException e) {
-            throw e; // the reset policy cannot be applied; not a failure of the log
+            throw e; // there is no offset at which to continue; not a failure of the log
         } catch (KafkaException e) {
             throw LogCallFailedException.beforeReading(e);
         }

@@ -45,6 +45,11 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
+    public Optional<String> clusterId() {
+        return log.clusterId();
+    }
+
+    @Override
     public boolean hasSharedGroups() {
         return log.hasSharedGroups();
     }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class PartitionLookups {
     private final LogClient log;
     private final BatchedLookup<Uuid> topicIds;
+    private final BatchedLookup<Optional<String>> clusterIds;
     private final BatchedLookup<Integer> partitionCounts;
     private final BatchedLookup<OptionalLong> tombstoneRetentions;
     private final BatchedLookup<OptionalLong> wallClockRetentions;
@@ -53,6 +55,7 @@ public final class PartitionLookups {
             Uuid id = log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID);
             return id.equals(Uuid.ZERO_UUID) ? substituteIds.apply(topic) : id;
         });
+        this.clusterIds = ofTopic(any -> log.clusterId());
         this.partitionCounts = ofTopic(topic -> log.topics()
                 .describe(topic)
                 .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + topic + " does not exist"))
@@ -73,6 +76,11 @@ public final class PartitionLookups {
     /** Looks up the id of a partition's topic; on a log without ids, its substitute or {@link Uuid#ZERO_UUID}. */
     public CompletableFuture<Uuid> topicId(TopicPartition partition) {
         return only(topicIds.get(Set.of(partition)));
+    }
+
+    /** Looks up {@link LogClient#clusterId}. */
+    public CompletableFuture<Optional<String>> clusterId() {
+        return only(clusterIds.get(Set.of(new TopicPartition("any", 0))));
     }
 
     /** Looks up the partition count of a topic. */

@@ -76,6 +76,11 @@ final class EmbeddedLogClient implements LogClient {
     }
 
     @Override
+    public Optional<String> clusterId() {
+        return log.storage().logId();
+    }
+
+    @Override
     public List<LogGauge> gauges() {
         return gauges;
     }

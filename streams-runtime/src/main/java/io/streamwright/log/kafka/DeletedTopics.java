@@ -51,6 +51,9 @@ final class DeletedTopics {
     /** The positions at the last request, unless its response gave a reason to look again. */
     private Map<TopicPartition, Long> checked = Map.of();
 
+    /** The suspects that the next check has confirmed. They fail each later one, so that no retry reads on. */
+    private final Set<TopicPartition> recreated = new HashSet<>();
+
     private long lastRequestNanos;
     private Map<String, KafkaFuture<TopicDescription>> pending = Map.of();
 
@@ -79,6 +82,12 @@ final class DeletedTopics {
             pending = Map.of();
             handle(responses);
         }
+        if (!recreated.isEmpty()) {
+            throw new InvalidTopicException(
+                    "topic " + recreated.iterator().next().topic()
+                            + " was deleted and recreated while it was read, so its first records may have been skipped. Restart"
+                            + " the application, which refuses if it has committed an offset past them");
+        }
         if (pending.isEmpty() && !positions.isEmpty() && (trackNew(positions) || isDue(positions))) {
             lastRequestNanos = clock.nanoTime();
             checked = Map.copyOf(positions);
@@ -98,6 +107,7 @@ final class DeletedTopics {
     void forget(Set<TopicPartition> partitions) {
         ids.keySet().removeAll(partitions);
         suspects.removeAll(partitions);
+        recreated.removeAll(partitions);
     }
 
     private boolean trackNew(Map<TopicPartition, Long> positions) {
@@ -130,9 +140,7 @@ final class DeletedTopics {
         ids.forEach((partition, id) -> {
             Uuid now = current.get(partition.topic());
             if (now != null && !id.equals(Optional.of(now)) && !suspects.add(partition)) {
-                throw new InvalidTopicException(
-                        "topic " + partition.topic() + " was deleted and recreated while it was read, so its first"
-                                + " records may have been skipped. Reset the application to process it from the start");
+                recreated.add(partition);
             }
         });
         if (!suspects.isEmpty() || !areAllFound) {

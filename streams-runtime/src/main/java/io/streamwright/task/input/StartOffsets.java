@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.common.TopicPartition;
@@ -49,7 +48,7 @@ public final class StartOffsets {
     }
 
     /** Starts the lookups for the partitions, and returns a future after whose completion {@link #of} does not block. */
-    public Future<?> prepare(Collection<TopicPartition> partitions) {
+    CompletableFuture<?> prepare(Collection<TopicPartition> partitions) {
         chosen.values().removeIf(CompletableFuture::isCompletedExceptionally);
         return CompletableFuture.allOf(partitions.stream()
                 .map(partition -> chosen.computeIfAbsent(partition, this::choose))

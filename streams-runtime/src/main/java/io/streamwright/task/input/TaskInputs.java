@@ -1,6 +1,7 @@
 package io.streamwright.task.input;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.client.PartitionLookups;
@@ -12,8 +13,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -34,6 +37,7 @@ public final class TaskInputs {
     private final InputQueues queues;
     private final Map<InputQueue, GapFinder> finders;
     private final StartOffsets startOffsets;
+    private final InputTopicIds topicIds;
     private final TaskInput input;
     private final int maxBufferedRecords;
     private final Map<TopicPartition, Gap> lost = new HashMap<>();
@@ -59,6 +63,7 @@ public final class TaskInputs {
         this.queues = queues;
         this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
         this.startOffsets = startOffsets;
+        this.topicIds = new InputTopicIds(queues, input.lookups(), startOffsets::isChosen);
         this.input = input;
         this.maxBufferedRecords = maxBufferedRecords;
     }
@@ -73,6 +78,16 @@ public final class TaskInputs {
 
     public StartOffsets startOffsets() {
         return startOffsets;
+    }
+
+    public InputTopicIds topicIds() {
+        return topicIds;
+    }
+
+    /** Starts the lookups of an opening task, and returns a future after whose completion a rewind does not block. */
+    public Future<?> prepare(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return CompletableFuture.allOf(
+                topicIds.prepare(committed), startOffsets.prepare(Sets.difference(partitions, committed.keySet())));
     }
 
     /** Returns whether a partition can be read and its queue is below the limits in records and in bytes. */
@@ -93,6 +108,7 @@ public final class TaskInputs {
         InputQueue queue = queues.queue(partition);
 
         long fromOffset = queue.fetchedOffset();
+        topicIds.fetched(partition, fromOffset);
         long nextOffset = queue.add(fetched, maxBytes - queue.bytes());
         if (nextOffset != fetched.nextOffset()) {
             input.seek(partition, nextOffset);
@@ -171,9 +187,10 @@ public final class TaskInputs {
     /**
      * Resets the offset of each out-of-range partition whose queue is empty, once its new offset is known.
      *
-     * @throws StreamsException if the source has no reset policy
+     * @throws StreamsException if the source has no reset policy, or a partition is read at the position of a deleted topic
      */
     public void skipGaps() {
+        topicIds.check();
         if (lost.isEmpty()) {
             return;
         }
@@ -216,6 +233,7 @@ public final class TaskInputs {
                 Math.max(0, next - offset));
         lostOffsets += Math.max(0, next - Math.max(offset, countedOffsets.getOrDefault(partition, 0L)));
         countedOffsets.put(partition, next);
+        topicIds.reset(partition);
         seek(queue, next, queue.partitionTime());
     }
 

@@ -67,6 +67,7 @@ final class DeletedTopicsTest {
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThatThrownBy(() -> deleted.check(positions))
                             .hasMessageContaining("was deleted and recreated while"));
+            assertThatThrownBy(() -> deleted.check(positions)).hasMessageContaining("was deleted and recreated while");
             deleted.forget(positions.keySet());
             checkSeveralTimes(deleted, positions, clock);
         }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** A client of an embedded log that works whether this process or another has the log's directory open. Thread-safe. */
 final class SharedClient implements LogClient {
@@ -90,6 +91,15 @@ final class SharedClient implements LogClient {
     @Override
     public Optional<GroupCommitSupport> groupCommit() {
         return pinned().groupCommit();
+    }
+
+    @Override
+    public Optional<String> clusterId() {
+        try {
+            return OwnerLink.call(connector, Request.CLUSTER_ID, Request.None.NONE);
+        } catch (UnsupportedVersionException earlierRelease) {
+            return Optional.empty();
+        }
     }
 
     private LogClient pinned() {

@@ -111,6 +111,8 @@ public final class Request<A, R> {
     public static final Request<String, None> DELETE_GROUP = change(29, STRING, LogTopics::deleteGroup);
 
     // Each of these calls the corresponding method of Session.
+    public static final Request<None, Optional<String>> CLUSTER_ID =
+            define(17, NONE, STRING.optional(), (session, none) -> session.clusterId());
     public static final Request<Fetch, List<FetchedRecords>> FETCH =
             define(30, Fetch.CODEC, LogCodecs.FETCHED.list(), Session::fetch);
     public static final Request<WriterOptions, ProducerIdentity> INIT_PRODUCER =

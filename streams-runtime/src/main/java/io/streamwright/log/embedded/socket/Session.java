@@ -13,6 +13,7 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -55,6 +56,10 @@ public final class Session implements AutoCloseable {
 
     LogTopics topics() {
         return client.topics();
+    }
+
+    Optional<String> clusterId() {
+        return client.clusterId();
     }
 
     List<FetchedRecords> fetch(Fetch fetch) {

@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.storage;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -52,6 +53,11 @@ public interface LogStorage extends AutoCloseable {
      */
     default boolean maintain(boolean urgentOnly) {
         return false;
+    }
+
+    /** Returns the id of a log in a directory, which a backup keeps and a repair does not. Any thread may call it. */
+    default Optional<String> logId() {
+        return Optional.empty();
     }
 
     /** Copies a consistent snapshot of all data into a missing or empty directory. Any thread may call it. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -50,6 +51,9 @@ public final class RocksLogStorage implements LogStorage {
      * before the first close.
      */
     private @Nullable LogMarker lastMarker;
+
+    // Volatile: set at the first opening, read by any thread.
+    private volatile Optional<String> logId = Optional.empty();
 
     private boolean closed;
 
@@ -104,6 +108,7 @@ public final class RocksLogStorage implements LogStorage {
                 check.verify(marker, 0);
             }
             database = LogDatabase.open(directory, marker, tuning, flush);
+            logId = Optional.of(marker.logId());
         });
     }
 
@@ -202,6 +207,11 @@ public final class RocksLogStorage implements LogStorage {
         } finally {
             lock.readLock().unlock();
         }
+    }
+
+    @Override
+    public Optional<String> logId() {
+        return logId;
     }
 
     @Override
