@@ -75,7 +75,7 @@ public final class DeadLetter {
         return new DeadLetter(partition, record, headers, other);
     }
 
-    /** Returns the dead letter itself, which has the key, value and timestamp of the failed record if they fit its topic. */
+    /** Returns the dead letter itself, which has the key, value and timestamp of the failed record if its topic accepts them. */
     public LogRecord record() {
         return record;
     }
@@ -147,16 +147,25 @@ public final class DeadLetter {
                 history.positionOf(headers, partition, record.offset()));
     }
 
+    /** Returns the failed record's timestamp. */
+    long timestamp() {
+        return headers.timestamp(record.timestamp());
+    }
+
     /** Returns the input record; empty if it did not fit. */
     Optional<LogRecord> input() {
         byte[] key = headers.text(DeadLetterHeaders.NULL_KEY).isEmpty() ? record.key() : null;
         return headers.text(DeadLetterHeaders.INPUT_ID).isEmpty()
-                ? Optional.of(new LogRecord(sourceOffset(), record.timestamp(), key, record.value(), headers.ofInput()))
+                ? Optional.of(new LogRecord(sourceOffset(), timestamp(), key, record.value(), headers.ofInput()))
                 : Optional.empty();
     }
 
     HashCode inputId() {
-        return input().map(input -> headers.inputId(input.timestamp(), input.key(), input.value()))
+        return inputId(timestamp());
+    }
+
+    private HashCode inputId(long timestamp) {
+        return input().map(input -> headers.inputId(timestamp, input.key(), input.value()))
                 .orElseGet(() -> HashCode.fromString(headers.text(DeadLetterHeaders.INPUT_ID)));
     }
 
@@ -171,13 +180,25 @@ public final class DeadLetter {
         return headers.text(DeadLetterHeaders.REPLAY) + headers.text(DeadLetterHeaders.HELD);
     }
 
-    /** Returns the id of its replay, which is stored. It includes the run, since offsets of internal topics start over. */
+    /**
+     * Returns the id of its replay, which is stored. It includes the run, since offsets of internal topics start over. Earlier releases
+     * must arrive at the same id, so it has the dead letter's own timestamp.
+     */
     HashCode replayId() {
+        return replayId(record.timestamp());
+    }
+
+    /** Returns the id that its replay had in a topic that kept its timestamp, of which this one may be a copy. */
+    HashCode originalReplayId() {
+        return replayId(timestamp());
+    }
+
+    private HashCode replayId(long timestamp) {
         return Hashing.sha256()
                 .hashString(
                         String.join(
                                 " ",
-                                inputId().toString(),
+                                inputId(timestamp).toString(),
                                 occasion(),
                                 headers.text(DeadLetterHeaders.HISTORY),
                                 headers.text(DeadLetterHeaders.DEPLOYMENT),

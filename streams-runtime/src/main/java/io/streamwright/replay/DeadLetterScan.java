@@ -189,7 +189,9 @@ final class DeadLetterScan {
             if (statusOf(deadLetter) != Status.WAITING) {
                 return;
             }
-            ReplayState state = states.apply(deadLetter.replayId()).orElse(null);
+            ReplayState state = states.apply(deadLetter.replayId())
+                    .or(() -> states.apply(deadLetter.originalReplayId()))
+                    .orElse(null);
             String row = deadLetter.headers().text(DeadLetterHeaders.ROW);
             if (state == null || state == ReplayState.WITHDRAWN || state == ReplayState.UNORDERED) {
                 changes.objectionTo(deadLetter, () -> deadLetter.input().or(() -> fetch(deadLetter)))
@@ -389,12 +391,11 @@ final class DeadLetterScan {
         long offset = deadLetter.sourceOffset();
         List<LogRecord> found = new ArrayList<>();
         CommittedScan.scan(application.log(), source, offset, Math.min(stableOffset(source), offset + 1), found::add);
-        // Either timestamp may be the failed one: an extractor can differ from the first, and a broker replace the
-        // second.
+        // Either timestamp may be the failed one: an extractor can differ from the first, and the second is the
+        // broker's in some dead letters of earlier releases.
         return found.stream()
                 .filter(record -> record.offset() == offset)
-                .filter(record -> Stream.of(
-                                record.timestamp(), deadLetter.record().timestamp())
+                .filter(record -> Stream.of(record.timestamp(), deadLetter.timestamp())
                         .map(timestamp -> deadLetter.headers().inputId(timestamp, record.key(), record.value()))
                         .anyMatch(deadLetter.inputId()::equals))
                 .findFirst();

@@ -6,6 +6,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.streamwright.bytes.FieldBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +37,9 @@ public final class DeadLetterHeaders {
 
     /** The id of the input topic, if the cluster has given it. */
     public static final String TOPIC_ID = OWN + "topic.id";
+
+    /** The failed record's timestamp, since the dead letter topic may replace or reject it; absent in earlier releases. */
+    public static final String TIMESTAMP = OWN + "timestamp";
 
     public static final String OPERATOR = OWN + "operator";
     public static final String FAILED = OWN + "failed";
@@ -145,6 +149,11 @@ public final class DeadLetterHeaders {
 
     private static String textOf(@Nullable Header header) {
         return header == null || header.value() == null ? "" : new String(header.value(), UTF_8);
+    }
+
+    /** Returns the failed record's timestamp, given that of its dead letter. */
+    public long timestamp(long ofDeadLetter) {
+        return Objects.requireNonNullElse(Longs.tryParse(text(TIMESTAMP)), ofDeadLetter);
     }
 
     /** Returns the input record's position, such as {@code orders-3@17}. */

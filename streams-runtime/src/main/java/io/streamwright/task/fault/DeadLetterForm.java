@@ -75,7 +75,9 @@ enum DeadLetterForm {
         }
         headers.add(
                 DeadLetterHeaders.INPUT_ID,
-                parts.inputId(whole.timestamp(), key, whole.value()).toString().getBytes(UTF_8));
+                parts.inputId(parts.timestamp(whole.timestamp()), key, whole.value())
+                        .toString()
+                        .getBytes(UTF_8));
         // The value is empty, since a compacted topic would delete a tombstone.
         return new LogRecord(
                 -1,

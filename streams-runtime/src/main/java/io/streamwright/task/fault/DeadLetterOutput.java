@@ -2,6 +2,7 @@ package io.streamwright.task.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
@@ -187,23 +188,23 @@ public final class DeadLetterOutput {
     /** Returns the reason for a rejection, or null if the dead letter was written. */
     @Nullable
     KafkaException send(ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp) {
-        Long timestamp = deadLetter.timestamp();
-        KafkaException refusal = sendAt(deadLetter, timestamp == null ? Math.max(0, defaultTimestamp) : timestamp);
+        long timestamp = requireNonNullElse(deadLetter.timestamp(), Math.max(0, defaultTimestamp));
+        KafkaException refusal = sendAt(deadLetter, timestamp, timestamp);
         // A dead letter inherits its record's timestamp, which may be the very reason for it.
-        return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, clock.nowMs()) : refusal;
+        return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, timestamp, clock.nowMs()) : refusal;
     }
 
-    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> deadLetter, long timestamp) {
-        var whole = new LogRecord(
-                -1,
-                timestamp,
-                deadLetter.key(),
-                deadLetter.value(),
-                deadLetter.headers().toArray());
-        if (applicationId.isEmpty()
-                || !new DeadLetterHeaders(whole.headers())
+    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> deadLetter, long inherited, long timestamp) {
+        Headers headers = new RecordHeaders(deadLetter.headers().toArray());
+        boolean isBuiltIn = !applicationId.isEmpty()
+                && new DeadLetterHeaders(headers.toArray())
                         .text(DeadLetterHeaders.APPLICATION)
-                        .equals(applicationId)) {
+                        .equals(applicationId);
+        if (isBuiltIn) {
+            add(headers, DeadLetterHeaders.TIMESTAMP, inherited);
+        }
+        var whole = new LogRecord(-1, timestamp, deadLetter.key(), deadLetter.value(), headers.toArray());
+        if (!isBuiltIn) {
             return append(deadLetter, whole);
         }
         KafkaException refusal = null;
