@@ -339,7 +339,8 @@ final class DeadLetterScan {
         boolean isUndone = origin.offset() < 0
                 ? history.isUndone(origin.history(), Rewind::repeatsInternal)
                 : history.isUndone(origin);
-        if ((history.isOrdered(deadLetter.headers()) && isUndone) || wasResetByAnotherTool(origin)) {
+        if (!history.isOfOtherCluster(deadLetter.headers()) // nothing here tells, so a replay asks
+                && ((history.isOrdered(deadLetter.headers()) && isUndone) || wasResetByAnotherTool(origin))) {
             return Status.VOID;
         }
         return identitiesOf(deadLetter).stream()

@@ -113,6 +113,7 @@ public record TaskAssembly(
                 environment.clock(),
                 environment.applicationId(),
                 instance.history(),
+                input.lookups().clusterId(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
         var faults = new RecordFaults(handlers, output, deadLetters);
         var scope = new SkipScope(definition, settings);

@@ -3,6 +3,7 @@ package io.streamwright.change.command;
 import static io.streamwright.control.Events.FIRST_POSITION;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -49,6 +50,7 @@ public final class History {
     private final StoppedApplication application;
     private final DeploymentImage image;
     private final String id;
+    private final Supplier<String> clusterId;
     private final long end;
     private final LedgerImport ledger;
     private final Events events;
@@ -69,6 +71,7 @@ public final class History {
         this.application = application;
         this.image = image;
         this.id = application.deploymentId();
+        this.clusterId = Suppliers.memoize(() -> application.log().clusterId().orElse(""));
         this.end = FIRST_POSITION
                 + Math.max(0, DeploymentTopic.highWatermark(application.log().topics(), application.id()));
         this.ledger = new LedgerImport(application, image, end);
@@ -145,6 +148,10 @@ public final class History {
 
     /** Returns a finding unless this is the history that a dead letter names, and it is whole. */
     public Optional<String> doubtAbout(DeadLetterHeaders headers, String topic) {
+        if (isOfOtherCluster(headers)) {
+            return Optional.of("some records failed on another cluster, so it is unknown whether a restore or reset has"
+                    + " followed, or a replay that was not copied");
+        }
         long formerReset = resetsByFormerId.getOrDefault(headers.text(DeadLetterHeaders.DEPLOYMENT), Rewind.NO_ENTRY);
         if (!isNamedBy(headers) && rewinds.higherKey(formerReset) == null) {
             return Optional.of("some records failed before topic " + topic()
@@ -179,6 +186,12 @@ public final class History {
                                 hasGap || isOrdered(headers) ? Set.of() : Set.of("unknown-history"),
                                 doubt
                                         + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
+    }
+
+    /** Returns whether a dead letter is known to be a copy, whose topic ids and offsets are not those of this log. */
+    public boolean isOfOtherCluster(DeadLetterHeaders headers) {
+        String named = headers.text(DeadLetterHeaders.CLUSTER);
+        return !named.isEmpty() && !Origin.mayBeSame(named, clusterId.get());
     }
 
     private boolean isNamedBy(DeadLetterHeaders headers) {

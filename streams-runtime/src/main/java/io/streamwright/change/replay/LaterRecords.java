@@ -103,7 +103,7 @@ public final class LaterRecords {
         });
 
         // Older records of a key go first. So those that outlast it are newer, as when a rescale has restarted the
-        // offsets.
+        // offsets. But the last one may be the record itself, to which a mirror has given another offset.
         List<Replay> gone = replays.stream()
                 .filter(replay ->
                         replay.source().equals(partition) && replay.holder().isEmpty())
@@ -115,7 +115,12 @@ public final class LaterRecords {
                     0,
                     endOffset,
                     gone,
-                    (record, replay) -> objections.put(replay.id(), ReplayState.SUPERSEDED));
+                    (record, replay) -> objections.compute(
+                            replay.id(),
+                            (id, earlier) -> Arrays.equals(
+                                            record.value(), replay.record().value())
+                                    ? null
+                                    : ReplayState.SUPERSEDED));
         }
 
         long startOffset =

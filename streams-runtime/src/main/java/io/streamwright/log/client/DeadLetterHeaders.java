@@ -38,6 +38,9 @@ public final class DeadLetterHeaders {
     /** The id of the input topic, if the cluster has given it. */
     public static final String TOPIC_ID = OWN + "topic.id";
 
+    /** The id of the cluster on which the record failed, if that has given it. Ids and offsets mean nothing on another. */
+    public static final String CLUSTER = OWN + "cluster";
+
     /** The failed record's timestamp, since the dead letter topic may replace or reject it; absent in earlier releases. */
     public static final String TIMESTAMP = OWN + "timestamp";
 

@@ -46,6 +46,7 @@ public final class DeadLetterOutput {
     private final Clock clock;
     private final String applicationId;
     private final RunHistory history;
+    private final CompletableFuture<Optional<String>> clusterId;
     private final Map<TopicPartition, CompletableFuture<Uuid>> topicIds;
 
     /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
@@ -55,24 +56,33 @@ public final class DeadLetterOutput {
 
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
-        this(output, clock, "", new RunHistory(0, 0, () -> ""), Map.of());
+        this(
+                output,
+                clock,
+                "",
+                new RunHistory(0, 0, () -> ""),
+                CompletableFuture.completedFuture(Optional.empty()),
+                Map.of());
     }
 
     /**
      * Creates an instance for a task.
      *
-     * @param topicIds the lookups for the task's inputs, which are never awaited
+     * @param clusterId a lookup that is never awaited
+     * @param topicIds such lookups for the task's inputs
      */
     public DeadLetterOutput(
             Output output,
             Clock clock,
             String applicationId,
             RunHistory history,
+            CompletableFuture<Optional<String>> clusterId,
             Map<TopicPartition, CompletableFuture<Uuid>> topicIds) {
         this.output = output;
         this.clock = clock;
         this.applicationId = applicationId;
         this.history = history;
+        this.clusterId = clusterId;
         this.topicIds = topicIds;
     }
 
@@ -118,10 +128,10 @@ public final class DeadLetterOutput {
         if (key != null) {
             headers.add(DeadLetterHeaders.KEY, DeadLetterForm.cut(textOf(key).getBytes(UTF_8), MAX_KEY_TEXT_BYTES));
         }
+        resultOf(clusterId).flatMap(id -> id).ifPresent(id -> add(headers, DeadLetterHeaders.CLUSTER, id));
         Optional.ofNullable(at.source())
                 .map(topicIds::get)
-                .filter(lookup -> lookup.isDone() && !lookup.isCompletedExceptionally())
-                .map(CompletableFuture::join)
+                .flatMap(DeadLetterOutput::resultOf)
                 .filter(SubstituteId::isLasting)
                 .ifPresent(id -> add(headers, DeadLetterHeaders.TOPIC_ID, id));
         if (history.ledgerOffset() != 0) {
@@ -144,6 +154,10 @@ public final class DeadLetterOutput {
                 deadLetter.key(),
                 deadLetter.value(),
                 headers);
+    }
+
+    private static <T> Optional<T> resultOf(CompletableFuture<T> lookup) {
+        return lookup.isDone() && !lookup.isCompletedExceptionally() ? Optional.of(lookup.join()) : Optional.empty();
     }
 
     private static List<Header> withoutMarks(Headers headers) {
