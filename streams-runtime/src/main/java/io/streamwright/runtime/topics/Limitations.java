@@ -105,6 +105,12 @@ public final class Limitations {
                             .collect(Collectors.joining())
                     + ". If records have expired already, restore a savepoint or reset the application");
         }
+        String type = TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG;
+        if ("CreateTime".equals(wanted.get(type))
+                && "LogAppendTime".equals(settings.orElse(Map.of()).get(type))) {
+            hazards.add("internal topic " + topic + " has " + type + "=LogAppendTime, so its records lose their event"
+                    + " time. Run: streamwright topics alter " + topic + " --config " + type + "=CreateTime");
+        }
     }
 
     private void checkOutput(String topic) {
