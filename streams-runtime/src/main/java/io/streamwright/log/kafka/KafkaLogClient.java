@@ -110,7 +110,8 @@ final class KafkaLogClient implements LogClient {
                 ends,
                 new ConcurrentHashMap<>(),
                 this::metadataProducer,
-                clock);
+                clock,
+                new MutationQuota(clock));
         this.memberships = new GroupMemberships(settings, clients, admin, clock);
         this.offsetLimits = new OffsetLimits(topics.settings());
         this.limits = new TopicLimits(topics, blockingCalls, clock);

@@ -116,35 +116,6 @@ record KafkaTopics(
     /** How long a lookup of offsets waits for all partitions before it suspects that one is unavailable or deleted. */
     private static final long OFFSETS_WAIT_MS = 200;
 
-    KafkaTopics(
-            Admin admin,
-            AdminRequests requests,
-            Supplier<Admin> purgeAdmin,
-            ConnectionCheck contact,
-            BrokerSettings settings,
-            NewTopics newTopics,
-            AclFailures acls,
-            Optional<Short> replicationFactor,
-            TransactionEnds ends,
-            Map<String, Integer> seenPartitionCounts,
-            Function<Duration, Producer<byte[], byte[]>> producers,
-            Clock clock) {
-        this(
-                admin,
-                requests,
-                purgeAdmin,
-                contact,
-                settings,
-                newTopics,
-                acls,
-                replicationFactor,
-                ends,
-                seenPartitionCounts,
-                producers,
-                clock,
-                new MutationQuota(clock));
-    }
-
     @Override
     public void waitForQuotaWhile(BooleanSupplier isWanted) {
         quota.waitWhile(isWanted);
