@@ -11,6 +11,7 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
@@ -19,6 +20,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.simulated.Proxies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,6 +61,32 @@ final class FailedCallsTest extends RestoreFixture {
             }
             return call.get();
         });
+    }
+
+    @Test
+    void loginFailsInTheTrialOfADeletion_windowsGetNoFiniteRetention() {
+        var builder = new StreamsBuilder();
+        builder.stream(input)
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
+                .count(Materialized.as(STORE));
+        UnaryOperator<LogTopics> refusingDeletions =
+                topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+                    if (method.equals("deleteRecordsBefore")) {
+                        throw new SaslAuthenticationException("the identity service is down");
+                    }
+                    return method.equals("areMadeByOthers") ? true : call.get();
+                });
+        UnaryOperator<LogClient> refusing =
+                client -> Proxies.mapping(LogClient.class, client, "topics", refusingDeletions);
+        LogProvider log = wrapping(
+                client -> Proxies.mapping(LogClient.class, refusing.apply(client), "forBookkeeping", refusing));
+
+        try (var app = new StreamsApp(builder.build(), settings("disk"), log)) {
+            assertThatThrownBy(app::start).hasMessageContaining("the identity service is down");
+        }
+
+        assertThat(harness.log().topics().names()).doesNotContain(changelog.topic());
     }
 
     private Topology table(boolean hasTotal) {

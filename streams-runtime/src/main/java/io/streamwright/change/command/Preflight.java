@@ -12,6 +12,7 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.Refusals;
 import io.streamwright.loop.Causes;
 import io.streamwright.topology.SinkDefinition;
 import java.util.HashMap;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.resource.ResourceType;
@@ -119,9 +119,8 @@ public final class Preflight {
             topics.checkCreation(new TopicSpec(topic, 1, Map.of()));
         } catch (AuthorizationException refused) {
             return false;
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException other) {
+            Refusals.throwIfOutage(other);
             LOG.debug("the ACLs allow topic {} to be created", topic, other);
         }
         return true;
@@ -132,9 +131,8 @@ public final class Preflight {
             topics.checkGrowth(topic, count);
         } catch (AuthorizationException refused) {
             lack(Acl.onTopic(ALTER, topic));
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             refuse("topic " + topic + " cannot get " + count + " partitions: " + Causes.message(refused));
         }
     }

@@ -37,7 +37,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -119,9 +118,8 @@ public final class Repair {
         try {
             missingTopic = Optional.of(creation.accepted(DeploymentTopic.specFor(application.id(), creation.common())));
             return Optional.empty();
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             return Optional.of("a later replay would not know of this command, because topic "
                     + before.deploymentTopic() + " cannot be created: " + Causes.message(refused));
         }

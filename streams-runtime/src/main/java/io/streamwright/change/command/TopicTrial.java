@@ -8,6 +8,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
@@ -24,7 +25,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,9 +88,8 @@ public final class TopicTrial {
                             .config());
         } catch (AuthorizationException refused) {
             askForAcls(refused);
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             check.ask(
                     Question.FAILED_TRIAL,
                     "topic " + wanted.name() + " cannot be created: "
@@ -111,9 +110,8 @@ public final class TopicTrial {
         } catch (AuthorizationException refused) {
             askForAcls(refused);
             return OptionalInt.empty();
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             check.ask(Question.FAILED_TRIAL, "a scratch topic cannot be created: " + Causes.message(refused) + REMEDY);
             return OptionalInt.empty();
         }
@@ -170,9 +168,8 @@ public final class TopicTrial {
             topics.delete(name);
         } catch (UnknownTopicOrPartitionException gone) {
             LOG.debug("another command has deleted topic {}", name, gone);
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             check.ask(
                     Question.FAILED_TRIAL,
                     "the empty scratch topic " + name + " cannot be deleted: " + Causes.message(refused) + REMEDY);

@@ -9,6 +9,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -29,6 +30,13 @@ public final class Refusals {
                 || failure instanceof InvalidRequestException
                 || // Newer clients derive other errors from this one.
                 (failure.getClass() == InvalidConfigurationException.class && !LogErrors.isFailedLogin(failure));
+    }
+
+    /** Throws a failure that says nothing about its request, for a caller that takes any other error for a refusal. */
+    public static void throwIfOutage(RuntimeException failure) {
+        if (failure instanceof RetriableException || LogErrors.isFailedLogin(failure)) {
+            throw failure;
+        }
     }
 
     /** Returns those of the operations that the ACLs of an existing topic are known to deny. */

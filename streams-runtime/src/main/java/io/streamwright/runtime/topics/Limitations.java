@@ -27,7 +27,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,9 +128,8 @@ public final class Limitations {
             lacks(feature, topic.name(), List.of(AclOperation.CREATE, AclOperation.READ, AclOperation.WRITE));
         } catch (TopicExistsException createdMeanwhile) {
             needs(feature, topic.name(), AclOperation.READ, AclOperation.WRITE);
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             off.add(Limitation.of(feature, Causes.message(refused)));
         }
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,9 +73,8 @@ public final class StreamTimeRetention {
                 return false;
             }
             creation.create(new TopicSpec(scratch, unlimited.partitions(), unlimited.config()));
-        } catch (RetriableException outage) {
-            throw outage;
         } catch (ApiException refused) {
+            Refusals.throwIfOutage(refused);
             LOG.info("topic {} gets a finite retention: {}", unlimited.name(), refused.getMessage());
             return false;
         }
@@ -106,7 +105,10 @@ public final class StreamTimeRetention {
         try {
             topics.deleteRecordsBefore(Map.of(new TopicPartition(topic, 0), 0L));
             return Optional.empty();
-        } catch (ApiException failure) { // also a timeout: some services do not respond to a request that they lack
+        } catch (TimeoutException noResponse) { // some services do not respond to a request that they lack
+            return Optional.of(noResponse.toString());
+        } catch (ApiException failure) {
+            Refusals.throwIfOutage(failure);
             return Optional.of(failure.toString());
         }
     }

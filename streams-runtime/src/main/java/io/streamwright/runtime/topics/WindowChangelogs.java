@@ -18,7 +18,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,9 +150,8 @@ public record WindowChangelogs(LogTopics topics, long extraRetentionMs) {
                 return;
             }
             LOG.info("topic {} has retention.ms=-1 was={}: its records now expire in stream time", topic, keptMs);
-        } catch (RetriableException e) {
-            throw e;
         } catch (ApiException | UnsupportedOperationException refused) {
+            Refusals.throwIfOutage(refused);
             warnOfLoss(topic, keptMs, "Set it to -1, which this application could not: " + refused.getMessage());
         }
     }
