@@ -3,18 +3,27 @@ package io.streamwright.log.kafka.faults;
 import com.google.common.reflect.Reflection;
 import io.streamwright.KafkaClientSupplier;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 
-/** Supplies clients whose calls can fail, as can their construction. Thread-safe. */
+/**
+ * Supplies clients whose calls can fail, as can their construction. Thread-safe.
+ *
+ * @param closedAdmin empty to leave admin clients unwrapped, since the log sends further requests through Kafka's own class
+ */
 @SuppressWarnings("unchecked") // a proxy has the type arguments of its client
-record FaultyClients(KafkaClientSupplier real, FaultDraw draw, Admin closedAdmin) implements KafkaClientSupplier {
+record FaultyClients(KafkaClientSupplier real, FaultDraw draw, Optional<Admin> closedAdmin)
+        implements KafkaClientSupplier {
     @Override
     public Admin getAdmin(Map<String, Object> config) {
         construct("admin");
-        return Reflection.newProxy(Admin.class, new FaultyAdmin(real.getAdmin(config), closedAdmin, draw));
+        Admin admin = real.getAdmin(config);
+        return closedAdmin
+                .map(closed -> Reflection.newProxy(Admin.class, new FaultyAdmin(admin, closed, draw)))
+                .orElse(admin);
     }
 
     @Override

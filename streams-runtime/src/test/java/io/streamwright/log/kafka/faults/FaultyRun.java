@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -79,7 +80,8 @@ final class FaultyRun implements AutoCloseable {
         this.orders = new Orders("seed-" + seed + "-app", random.nextInt(4) == 0);
         this.judge = new OrdersJudge(cluster, orders);
         this.draw = new FaultDraw(seed, counts);
-        Admin closedAdmin = FaultyAdmin.closedClient(cluster);
+        Optional<Admin> closedAdmin =
+                random.nextInt(4) == 0 ? Optional.empty() : Optional.of(FaultyAdmin.closedClient(cluster));
         this.faultyLog = new WrappedClients(real -> new FaultyClients(real, draw, closedAdmin));
         this.replacesThreads = seed % 2 != 0;
         this.settings = cluster.settingsOf(orders.id());
