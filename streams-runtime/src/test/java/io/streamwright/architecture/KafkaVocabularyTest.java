@@ -41,9 +41,10 @@ final class KafkaVocabularyTest {
     @ArchTest
     static final ArchRule everyClass_usesOnlyWhatKafkaPublishes = classes()
             .that()
-            // Exempt: no published API writes or shows a marker. Callers cope with a client whose internals have
-            // changed.
-            .haveNameNotMatching("io\\.streamwright\\.log\\.kafka\\.(EndMarkers|LeaderRequests|RawFetch)(\\$.*)?")
+            // Exempt: no published API writes or shows a marker, or turns off one kind of rebootstrap.
+            // Callers cope with a client whose internals have changed.
+            .haveNameNotMatching(
+                    "io\\.streamwright\\.log\\.kafka\\.(EndMarkers|LeaderRequests|RawFetch|AdminRebootstrap)(\\$.*)?")
             .should(Violations.noneOf("use only what kafka-clients publishes", KafkaVocabularyTest::internalsUsed));
 
     private static Stream<String> internalsUsed(JavaClass type) {

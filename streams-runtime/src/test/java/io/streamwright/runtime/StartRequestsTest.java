@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a first start costs in round trips. */
 @Tag("broker")
 final class StartRequestsTest extends RestoreFixture {
-    /** Each takes one or two round trips. With this many, a first result takes less than twice as long as on Kafka Streams. */
+    /** Each takes one or two round trips. */
     private static final int MAX_CALLS_IN_SEQUENCE = 29;
 
     private final String output = id + "-out";

@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicCollection.TopicNameCollection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,11 +108,7 @@ final class AdminPool extends AbstractInvocationHandler {
         Member member = reserve();
         KafkaFuture<?> end = KafkaFuture.allOf();
         try {
-            Object result = method.getName().equals("describeTopics")
-                            && arguments[0] instanceof TopicNameCollection topics
-                            && arguments[1] instanceof DescribeTopicsOptions options
-                    ? TopicMetadata.describe(member.admin(), topics, options)
-                    : method.invoke(member.admin(), arguments);
+            Object result = method.invoke(member.admin(), arguments);
             for (Method accessor : method.getReturnType().getMethods()) {
                 if (COMPLETIONS.contains(accessor.getName()) && accessor.invoke(result) instanceof KafkaFuture<?> all) {
                     end = all;

@@ -1,30 +1,17 @@
 package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.ManualClock;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsResult;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,47 +48,6 @@ final class AdminPoolTest {
         admin.listTopics();
 
         assertThat(called).containsExactly("first", "second", "first");
-    }
-
-    @Test
-    @Tag("broker")
-    void describingTopics_takesOneRequestAndHasTheUsualResults() {
-        String address = KafkaBroker.shared().address();
-        String topic = "pool-" + UUID.randomUUID();
-        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-        try (LogClient log = Logs.open(address, Map.of());
-                Admin plain = Admin.create(Map.<String, Object>of("bootstrap.servers", address))) {
-            log.topics().create(new TopicSpec(topic, 3, Map.of()));
-            TopicDescription usual = KafkaFailures.await(
-                    plain.describeTopics(Set.of(topic), options).topicNameValues(), topic);
-            Admin pooled = new AdminPool(plain, growth::add, clock).asClient();
-            double before = requestsOf(plain);
-
-            Map<String, KafkaFuture<TopicDescription>> described = pooled.describeTopics(
-                            Set.of(topic, topic + "-missing", "not valid"), options)
-                    .topicNameValues();
-
-            TopicDescription found = KafkaFailures.await(described, topic);
-            assertThat(requestsOf(plain) - before).isEqualTo(1);
-            assertThat(found.topicId()).isEqualTo(usual.topicId());
-            assertThat(found.authorizedOperations()).isEqualTo(usual.authorizedOperations());
-            assertThat(found.partitions())
-                    .usingRecursiveFieldByFieldElementComparatorOnFields("partition", "leader.id", "leader.rack")
-                    .isEqualTo(usual.partitions());
-            assertThatThrownBy(() -> KafkaFailures.await(described, topic + "-missing"))
-                    .isInstanceOf(UnknownTopicOrPartitionException.class);
-            assertThatThrownBy(() -> KafkaFailures.await(described, "not valid"))
-                    .isInstanceOf(InvalidTopicException.class);
-            assertThat(log.topics().names()).doesNotContain(topic + "-missing");
-        }
-    }
-
-    private static double requestsOf(Admin admin) {
-        return admin.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("request-total")
-                        && metric.metricName().group().equals("admin-client-metrics"))
-                .mapToDouble(metric -> (Double) metric.metricValue())
-                .sum();
     }
 
     /** Returns a client that only lists topics, and leaves the response to the test. */
