@@ -12,6 +12,7 @@ import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.store.changelog.ChangelogFollower;
+import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.graph.TaskEnvironment;
@@ -79,7 +80,7 @@ final class GlobalLoop implements AutoCloseable {
                 log,
                 new PartitionLookups(log, topic -> substituteId),
                 services.settings().applicationId(),
-                ChangelogFollower.Role.GLOBAL,
+                FollowerRole.GLOBAL,
                 tracker,
                 services.clock());
         this.retries = new FollowerRetries(

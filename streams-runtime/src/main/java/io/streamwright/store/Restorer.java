@@ -7,6 +7,7 @@ import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.ChangelogReader;
+import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.store.snapshot.Snapshots;
@@ -72,11 +73,10 @@ public final class Restorer implements AutoCloseable {
         var follower = new ChangelogFollower(
                 log,
                 readersBySubTopology.computeIfAbsent(
-                        options.taskId().subtopology(),
-                        any -> new ChangelogReader(log, ChangelogFollower.Role.RESTORE)),
+                        options.taskId().subtopology(), any -> new ChangelogReader(log, FollowerRole.RESTORE)),
                 lookups,
                 options.context().applicationId(),
-                ChangelogFollower.Role.RESTORE,
+                FollowerRole.RESTORE,
                 tracker,
                 options.clock());
         TaskReplica.allOf(stores).forEach(follower::add);

@@ -10,7 +10,7 @@ import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.store.changelog.ChangelogCursor;
 import io.streamwright.store.changelog.ChangelogFollower;
-import io.streamwright.store.changelog.ChangelogFollower.Role;
+import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.window.WindowKey;
 import io.streamwright.testing.Warnings;
@@ -57,13 +57,13 @@ final class ChangelogFollowerTest {
         changelog.record("a", "1").record("b", "1");
         setup = new TaskSetup(directory).logged(TaskSetup.strings(StoreLocation.PERSISTENT, STORE));
         setup.clock = clock;
-        reopen(Role.RESTORE);
+        reopen(FollowerRole.RESTORE);
         applied = 0;
     }
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE", "STANDBY"})
-    void stateOlderThanTombstones_isRebuilt(Role role) {
+    void stateOlderThanTombstones_isRebuilt(FollowerRole role) {
         deleteAndCompact();
         clock.advance(RETENTION);
 
@@ -72,13 +72,13 @@ final class ChangelogFollowerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE", "GLOBAL"})
-    void transactionIsOpen_onlyAGlobalStoreIsCaughtUp(Role role) {
+    void transactionIsOpen_onlyAGlobalStoreIsCaughtUp(FollowerRole role) {
         changelog.record("c", "1").record("d", "1").stableAt(3);
 
         try (TaskStores stores = setup.open();
                 ChangelogFollower follower = follow(stores, role)) {
             assertThat(stores.position(STORE)).isEqualTo(3);
-            assertThat(follower.isCaughtUp()).isEqualTo(role == Role.GLOBAL);
+            assertThat(follower.isCaughtUp()).isEqualTo(role == FollowerRole.GLOBAL);
         }
     }
 
@@ -87,7 +87,7 @@ final class ChangelogFollowerTest {
         changelog.record("a", null);
         clock.advance(RETENTION.minusMillis(1));
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("b");
         assertThat(applied).isEqualTo(1);
     }
 
@@ -97,7 +97,7 @@ final class ChangelogFollowerTest {
         changelog.record("a", null);
         clock.advance(RETENTION);
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("b");
         assertThat(applied).isEqualTo(1);
     }
 
@@ -106,7 +106,7 @@ final class ChangelogFollowerTest {
         commitThirdRow();
         clock.advance(RETENTION);
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("a", "b", "c");
         assertThat(applied).isZero();
     }
 
@@ -115,12 +115,12 @@ final class ChangelogFollowerTest {
         commitThirdRow();
         changelog.startAt(4);
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("a", "b", "c");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE", "STANDBY"})
-    void deletedWindows_areReportedOnceByTheRunThatEndsTheRestore(Role role) {
+    void deletedWindows_areReportedOnceByTheRunThatEndsTheRestore(FollowerRole role) {
         log.wallClockRetentionMs = OptionalLong.of(RETENTION.toMillis());
         FakeLog.Partition windows = addWindowStore();
         for (byte key = 0; key < 9; key++) {
@@ -147,7 +147,7 @@ final class ChangelogFollowerTest {
         FakeLog.Partition windows = addWindowStore();
 
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             windows.record(WindowKey.of(new byte[] {1}, 0, 0), new byte[] {1}, 0);
             drain(follower);
             windows.startAt(1);
@@ -167,10 +167,10 @@ final class ChangelogFollowerTest {
         log.partition(TaskSetup.changelogOf("rates")).record(new byte[] {1}, new byte[] {1}, clock.nowMs());
         clock.advance(Duration.ofMillis(pauseMs));
 
-        assertThat(Warnings.of(VERIFIER, () -> reopen(Role.RESTORE)))
+        assertThat(Warnings.of(VERIFIER, () -> reopen(FollowerRole.RESTORE)))
                 .hasSize(warnings)
                 .allMatch(warning -> warning.contains("store rates may lack versions"));
-        assertThat(Warnings.of(VERIFIER, () -> reopen(Role.RESTORE))).isEmpty();
+        assertThat(Warnings.of(VERIFIER, () -> reopen(FollowerRole.RESTORE))).isEmpty();
     }
 
     private FakeLog.Partition addWindowStore() {
@@ -187,7 +187,7 @@ final class ChangelogFollowerTest {
         commitThirdRow();
         changelog.record("d", "1");
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c", "d");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("a", "b", "c", "d");
         assertThat(applied).isEqualTo(1);
     }
 
@@ -199,7 +199,7 @@ final class ChangelogFollowerTest {
             TaskSetup.commit(stores);
         }
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("b");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("b");
     }
 
     @Test
@@ -210,13 +210,13 @@ final class ChangelogFollowerTest {
         changelog.record("c", null).invisible().compactAway(2, 4);
         clock.advance(RETENTION.multipliedBy(2));
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("a", "b");
     }
 
     @Test
     void standbyThatStallsPastTheRetention_isRebuilt() {
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             deleteAndCompact();
             clock.advance(RETENTION);
             drain(follower);
@@ -228,7 +228,7 @@ final class ChangelogFollowerTest {
     @Test
     void standbyThatFollowsForDays_isPromotedWithoutARebuild() {
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             for (int hour = 0; hour < 50; hour += 10) {
                 changelog.record("a", "hour " + hour);
                 clock.advance(Duration.ofHours(10));
@@ -237,13 +237,13 @@ final class ChangelogFollowerTest {
         }
         changelog.record("c", "1");
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("a", "b", "c");
         assertThat(applied).isEqualTo(6);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE", "STANDBY"})
-    void longerTopicWithAnotherId_isReadFromItsStart(Role role) {
+    void longerTopicWithAnotherId_isReadFromItsStart(FollowerRole role) {
         log.topicId = new Uuid(2, 2);
         changelog.compactAway(0, 1).record("x", "1");
 
@@ -253,7 +253,7 @@ final class ChangelogFollowerTest {
     @Test
     void topicRecreatedUnderAnOpenStore_stopsAndKeepsTheRows() {
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             log.topicId = new Uuid(2, 2);
             clock.advance(Duration.ofMinutes(1));
 
@@ -274,11 +274,11 @@ final class ChangelogFollowerTest {
                 .record("x", "1")
                 .record("y", "1")
                 .record("z", "1");
-        assertThat(reopen(Role.RESTORE)).containsExactly("x", "y", "z");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("x", "y", "z");
 
         log.committed(source, 1);
 
-        assertThat(reopen(Role.RESTORE)).containsExactly("x");
+        assertThat(reopen(FollowerRole.RESTORE)).containsExactly("x");
     }
 
     @Test
@@ -286,7 +286,7 @@ final class ChangelogFollowerTest {
         TopicPartition source = useSourceTopicWithThreeRows();
         log.committed(source, 1).offsetsArePending = true;
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             assertThat(keys(stores)).containsExactly("x");
 
             log.committed(source, 2);
@@ -302,11 +302,11 @@ final class ChangelogFollowerTest {
     void sourceTableAheadByACommitWithoutMarkers_isNotRebuilt() {
         TopicPartition source = useSourceTopicWithThreeRows();
         log.committed(source, 3);
-        reopen(Role.RESTORE);
+        reopen(FollowerRole.RESTORE);
 
         log.beforeLastCommit.put(source, new OffsetAndMetadata(1));
 
-        assertThat(reopen(Role.STANDBY)).containsExactly("x", "y", "z");
+        assertThat(reopen(FollowerRole.STANDBY)).containsExactly("x", "y", "z");
     }
 
     @Test
@@ -315,7 +315,7 @@ final class ChangelogFollowerTest {
         log.leaderless.put(TaskSetup.changelogOf("other"), new CompletableFuture<>());
         changelog.record("c", "1");
         try (TaskStores stores = setup.open();
-                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
             assertThat(keys(stores)).containsExactly("a", "b", "c");
             assertThat(follower.isCaughtUp()).isFalse();
         }
@@ -355,7 +355,7 @@ final class ChangelogFollowerTest {
         }
     }
 
-    private List<String> reopen(Role role) {
+    private List<String> reopen(FollowerRole role) {
         try (TaskStores stores = setup.open();
                 ChangelogFollower follower = follow(stores, role)) {
             assertThat(follower.isCaughtUp()).isTrue();
@@ -363,7 +363,7 @@ final class ChangelogFollowerTest {
         }
     }
 
-    private ChangelogFollower follow(TaskStores stores, Role role) {
+    private ChangelogFollower follow(TaskStores stores, FollowerRole role) {
         var follower = new ChangelogFollower(log, new PartitionLookups(log), "app", role, new Counting(), clock);
         TaskReplica.allOf(stores).forEach(follower::add);
         drain(follower);

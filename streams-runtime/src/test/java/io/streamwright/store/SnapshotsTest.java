@@ -27,7 +27,7 @@ import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.store.changelog.ChangelogFollower;
-import io.streamwright.store.changelog.ChangelogFollower.Role;
+import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.store.committed.BytesIterator;
@@ -252,7 +252,7 @@ final class SnapshotsTest {
                         log,
                         new PartitionLookups(log),
                         "app",
-                        Role.STANDBY,
+                        FollowerRole.STANDBY,
                         new RestoreTracker(RestoreProgress.NONE, standby.stores.view()),
                         clock)) {
             TaskReplica.allOf(standby.stores).forEach(follower::add);

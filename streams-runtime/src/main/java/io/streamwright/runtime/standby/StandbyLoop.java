@@ -10,6 +10,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.store.changelog.ChangelogFollower;
+import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.transaction.RestartRequests;
 import java.time.Duration;
@@ -57,12 +58,7 @@ final class StandbyLoop {
         this.loop = new RunLoop(name, support.supervisor());
         this.progress = new StandbyProgress(support);
         this.follower = new ChangelogFollower(
-                log,
-                support.lookups(),
-                settings.applicationId(),
-                ChangelogFollower.Role.STANDBY,
-                progress,
-                settings.clock());
+                log, support.lookups(), settings.applicationId(), FollowerRole.STANDBY, progress, settings.clock());
         this.retries = new FollowerRetries(
                 () -> "changelogs of standby tasks " + assigned,
                 follower::isPositioned,

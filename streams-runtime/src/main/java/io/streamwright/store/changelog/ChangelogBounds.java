@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
-import io.streamwright.store.changelog.ChangelogFollower.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,14 +52,14 @@ record ChangelogBounds(
             Map<TopicPartition, Long> tombstoneHorizons,
             long timeMs,
             boolean mayRebuild,
-            Role role) {
+            FollowerRole role) {
         List<TopicPartition> partitions = replica.partitions();
         var committed = committedOffsets(lookups, groupId, replica, role);
         var topicId = lookups.topicId(partitions.get(0));
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
         var ends = lookups.offsets(partitions, OffsetQuery.END);
-        var readableEnds = role == Role.GLOBAL ? stableOffsets(lookups, replica) : ends;
+        var readableEnds = role == FollowerRole.GLOBAL ? stableOffsets(lookups, replica) : ends;
         boolean mayLackWindows = mayRebuild && replica.firstLiveWindowMs().isPresent();
         var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.get(0)) > 0
                 ? lookups.wallClockRetentionMs(partitions.get(0))
@@ -108,12 +107,12 @@ record ChangelogBounds(
      * seems to be ahead, which a commit whose markers are still being written would explain.
      */
     private static CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets(
-            PartitionLookups lookups, String groupId, Replica replica, Role role) {
+            PartitionLookups lookups, String groupId, Replica replica, FollowerRole role) {
         if (!replica.endsAtCommittedOffset()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         List<TopicPartition> sources = replica.partitions();
-        if (role == Role.RESTORE) {
+        if (role == FollowerRole.RESTORE) {
             return lookups.stableCommitted(groupId, sources);
         }
         TopicPartition source = sources.get(0); // a task's store has one

@@ -52,7 +52,7 @@ public final class ChangelogFollower implements AutoCloseable {
     private final ChangelogReader reader;
     private final PartitionLookups lookups;
     private final String groupId;
-    private final Role role;
+    private final FollowerRole role;
     private final Listener listener;
     private final Clock clock;
     private final Map<Replica, Followed> stores = new LinkedHashMap<>();
@@ -66,7 +66,12 @@ public final class ChangelogFollower implements AutoCloseable {
      *     this group's committed offset
      */
     public ChangelogFollower(
-            LogClient log, PartitionLookups lookups, String groupId, Role role, Listener listener, Clock clock) {
+            LogClient log,
+            PartitionLookups lookups,
+            String groupId,
+            FollowerRole role,
+            Listener listener,
+            Clock clock) {
         this(log, new ChangelogReader(log, role), lookups, groupId, role, listener, clock);
         reader.open(); // now, so that no wakeup is lost
     }
@@ -80,7 +85,7 @@ public final class ChangelogFollower implements AutoCloseable {
             ChangelogReader reader,
             PartitionLookups lookups,
             String groupId,
-            Role role,
+            FollowerRole role,
             Listener listener,
             Clock clock) {
         this.log = log;
@@ -217,9 +222,9 @@ public final class ChangelogFollower implements AutoCloseable {
         private boolean hasRequestedSnapshot;
 
         Followed(Replica replica) {
-            boolean stopsAtEnd = role == Role.RESTORE || replica.endsAtCommittedOffset();
+            boolean stopsAtEnd = role == FollowerRole.RESTORE || replica.endsAtCommittedOffset();
             this.replica = replica;
-            this.verifier = new ReplicaVerifier(replica, log.topics().canDelete(), role == Role.GLOBAL, clock);
+            this.verifier = new ReplicaVerifier(replica, log.topics().canDelete(), role == FollowerRole.GLOBAL, clock);
             this.cursors = replica.partitions().stream()
                     .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd, clock))
                     .toList();
@@ -252,7 +257,7 @@ public final class ChangelogFollower implements AutoCloseable {
             ChangelogBounds bounds = PartitionLookups.resultOf(lookup);
             lookup = null;
             verify(bounds);
-            if (role != Role.RESTORE || !cursors.stream().allMatch(ChangelogCursor::isAtEnd)) {
+            if (role != FollowerRole.RESTORE || !cursors.stream().allMatch(ChangelogCursor::isAtEnd)) {
                 reader.add(cursors);
                 // From here on the log keeps the tombstones, but it may have removed some since the lookup.
                 if (!tombstoneHorizons().equals(bounds.tombstoneHorizons())) {
@@ -375,7 +380,7 @@ public final class ChangelogFollower implements AutoCloseable {
                     applied = true;
                 }
             }
-            if ((role != Role.RESTORE && !raiseEnds(nowMs)) || !verifier.checkpointAtGoal()) {
+            if ((role != FollowerRole.RESTORE && !raiseEnds(nowMs)) || !verifier.checkpointAtGoal()) {
                 unposition();
                 return true;
             }
@@ -404,19 +409,6 @@ public final class ChangelogFollower implements AutoCloseable {
             }
             return newBounds.poll(nowMs).map(verifier::aimAt).orElse(true);
         }
-    }
-
-    /** The kind of stores that a follower updates. */
-    public enum Role {
-        /**
-         * Restores the stores of an active task, which has fenced the producer of its previous owner. Reading stops at
-         * the changelogs' end offsets.
-         */
-        RESTORE,
-        /** Updates the stores of standby tasks, and keeps reading as the changelogs grow. */
-        STANDBY,
-        /** Updates global stores with the global consumer's settings, and keeps reading as their topics grow. */
-        GLOBAL
     }
 
     /** Receives the progress of reading changelogs into stores, on the reading thread. */

@@ -5,7 +5,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.ReaderOptions.Purpose;
-import io.streamwright.store.changelog.ChangelogFollower.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,14 +36,14 @@ public final class ChangelogReader implements AutoCloseable {
     private static final int POLL_RECORDS = 5_000;
 
     private final LogClient log;
-    private final Role role;
+    private final FollowerRole role;
     private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
     private final Set<TopicPartition> paused = new HashSet<>();
     // Volatile: read by the threads that call wakeup().
     private volatile @Nullable LogReader consumer;
 
     /** Creates a reader, which opens its consumer when it is first needed. */
-    public ChangelogReader(LogClient log, Role role) {
+    public ChangelogReader(LogClient log, FollowerRole role) {
         this.log = log;
         this.role = role;
     }
@@ -53,7 +52,7 @@ public final class ChangelogReader implements AutoCloseable {
     LogReader open() {
         LogReader current = consumer;
         if (current == null) {
-            current = log.openReader(options(), /* isBounded= */ role == Role.RESTORE);
+            current = log.openReader(options(), /* isBounded= */ role == FollowerRole.RESTORE);
             consumer = current;
         }
         return current;
@@ -61,14 +60,14 @@ public final class ChangelogReader implements AutoCloseable {
 
     private ReaderOptions options() {
         return new ReaderOptions(
-                role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
+                role == FollowerRole.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
                 POLL_RECORDS,
                 ReaderOptions.DEFAULT.maxPollBytes());
     }
 
     /** Tells the log of a store's changelog, from which tasks that arrive later will restore too. */
     void prepare(TopicPartition changelog) {
-        if (role != Role.GLOBAL) {
+        if (role != FollowerRole.GLOBAL) {
             log.prepareReader(options(), changelog.topic());
         }
     }
@@ -118,7 +117,7 @@ public final class ChangelogReader implements AutoCloseable {
             polled.forEach(fetched -> offer(reader, fetched));
             return !polled.isEmpty();
         } catch (RuntimeException e) {
-            if (role == Role.RESTORE && e instanceof InterruptException) {
+            if (role == FollowerRole.RESTORE && e instanceof InterruptException) {
                 return false; // the thread is still interrupted, and the worker's next round reports that
             }
             if (reading.isEmpty()) {
@@ -160,7 +159,7 @@ public final class ChangelogReader implements AutoCloseable {
      */
     private Set<ChangelogCursor> waitingForTheirTurn() {
         List<ChangelogCursor> bulk = cursors.values().stream()
-                .filter(cursor -> cursor.isBulk() && role != Role.GLOBAL)
+                .filter(cursor -> cursor.isBulk() && role != FollowerRole.GLOBAL)
                 .sorted(Comparator.comparingLong(ChangelogCursor::remaining))
                 .toList();
         int admitted = 0;
