@@ -75,6 +75,11 @@ public final class InputTopicIds {
         input(partition).fetched(offset);
     }
 
+    /** Notes that a position was out of range. The reader forgets its topic then, so the next fetch is compared again. */
+    void outOfRange(TopicPartition partition) {
+        input(partition).afterFetch = null;
+    }
+
     /** Notes that the reset policy has chosen a new position. */
     void reset(TopicPartition partition) {
         input(partition).begin();
@@ -164,7 +169,7 @@ public final class InputTopicIds {
                 own = atOpening;
             }
             mayOpen = completedFuture(true);
-            if (committed != null && entryIn(committed) != null) {
+            if (committed != null) {
                 boolean mayReset = hasResetPolicy.test(partition);
                 mayOpen = atOpening.thenCompose(present -> {
                     if (!differ(present, present.flatMap(topic -> namedBy(committed, topic.clusterId())))) {
@@ -216,9 +221,9 @@ public final class InputTopicIds {
         }
 
         void fetched(long offset) {
-            if (offset == 0 || own.isCompletedExceptionally()) {
+            if (offset == 0) {
                 begin();
-            } else if (afterFetch == null || afterFetch.isCompletedExceptionally()) {
+            } else if (afterFetch == null) {
                 afterFetch = lookUp();
             }
         }
@@ -228,7 +233,13 @@ public final class InputTopicIds {
             afterFetch = own;
         }
 
+        /** Repeats a failed lookup at once: the later it succeeds, the less it says about the position. */
         void check() {
+            if (own.isCompletedExceptionally()) {
+                begin();
+            } else if (afterFetch != null && afterFetch.isCompletedExceptionally()) {
+                afterFetch = lookUp();
+            }
             if (afterFetch != null && differ(known(own), known(afterFetch))) {
                 throw refusal("the task's position");
             }

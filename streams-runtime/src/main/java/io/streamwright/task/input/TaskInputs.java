@@ -181,6 +181,7 @@ public final class TaskInputs {
     public Runnable outOfRange(TopicPartition partition, long offset) {
         var gap = new Gap(offset, false);
         lost.put(partition, gap);
+        topicIds.outOfRange(partition);
         return () -> lost.replace(partition, gap, new Gap(offset, true));
     }
 
