@@ -48,6 +48,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
@@ -473,6 +474,21 @@ final class TransactionalSinkTest {
                     .isInstanceOf(IncompatibleDeploymentException.class)
                     .hasMessageContaining("sink db: it is no longer in the topology");
             run(harness, without, "deployment.accepted.changes", "db");
+        }
+    }
+
+    @Test
+    void sinkIsRemovedWithResultsInAPartitionThatItNeverRead_isRefused() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.stream(in).to(dead);
+        try (AppHarness harness = harness(2)) {
+            harness.write(in, List.of(new ProducerRecord<>(in, 0, 0L, "k", "0")));
+            run(harness, topology(stored));
+            int unread = harness.readBytes(sinkTopic).get(0).partition() ^ 1;
+            harness.write(sinkTopic, List.of(new ProducerRecord<>(sinkTopic, unread, 0L, "k", "1")));
+
+            assertThatThrownBy(() -> run(harness, builder.build()))
+                    .hasMessageContaining("sink db: it is no longer in the topology");
         }
     }
 
