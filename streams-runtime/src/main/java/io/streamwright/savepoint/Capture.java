@@ -50,7 +50,8 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         inventory.needToSave();
         check.conclude();
         application.requireWholeState();
-        application.awaitTransactions(inventory.own().names());
+        Set<String> own = inventory.own().names();
+        application.awaitTransactions(own, Sets.union(own, inventory.recorded().inputs()));
         // A task's first commit may have ended only now.
         return Inventory.take(check, Set.of());
     }

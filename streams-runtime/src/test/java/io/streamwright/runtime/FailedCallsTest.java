@@ -20,13 +20,20 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -150,6 +157,29 @@ final class FailedCallsTest extends RestoreFixture {
             await().until(() -> app.state() == StreamsApp.State.RUNNING);
             assertThat(List.of("a", "b")).map(store(app, STORE)::get).containsExactly("1", "2");
         }
+    }
+
+    /** A list of all offsets leaves out a topic whose first ones still lack their marker. */
+    @Test
+    void firstOffsetsOfAnInputArePending_savepointWaitsForThem() throws InterruptedException {
+        writeOnes(3);
+        run(sum(), "disk");
+        var isPending = new AtomicBoolean(true);
+        UnaryOperator<LogTopics> late = topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+            if (method.equals("committedOffsets")
+                    && ((Collection<?>) arguments[1]).contains(new TopicPartition(input, 0))
+                    && isPending.getAndSet(false)) {
+                throw new UnstableOffsetCommitException("the marker is late");
+            }
+            return method.equals("lastCommittedOffsets") && isPending.get() ? Map.of() : call.get();
+        });
+
+        Savepoint saved = Savepoints.of(
+                        settings("disk"), wrapping(client -> Proxies.mapping(LogClient.class, client, "topics", late)))
+                .create(directory.resolve("saved"));
+
+        Savepoints.of(settings("disk")).restore(saved, RestoreOptions.defaults().overwriting());
+        assertThat(run(sum(), "disk")).isEqualTo(Map.of("a", "3"));
     }
 
     /** Follows the release notes, for a store that an earlier release has restored without some records. */

@@ -319,8 +319,17 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
 
     /** Waits until the transactions of a crashed instance have ended in some internal topics, and in the group's offsets. */
     public void awaitTransactions(Set<String> topics) {
+        awaitTransactions(topics, Set.of());
+    }
+
+    /**
+     * Also waits for the first offsets of some topics, which a list of the group's offsets omits while they are pending.
+     *
+     * @param consumed the topics that the application may have read
+     */
+    public void awaitTransactions(Set<String> topics, Set<String> consumed) {
         Set<TopicPartition> partitions = partitionsOf(topics);
-        for (long waitedMs = 0; !isStable(partitions); waitedMs += POLL_MS) {
+        for (long waitedMs = 0; !isStable(partitions, consumed); waitedMs += POLL_MS) {
             if (waitedMs >= LIMIT.toMillis()) {
                 throw new TimeoutException(
                         "application " + id + " still has an open transaction in "
@@ -331,14 +340,16 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
         }
     }
 
-    private boolean isStable(Set<TopicPartition> partitions) {
+    private boolean isStable(Set<TopicPartition> partitions, Set<String> consumed) {
         try {
             log.topics()
                     .committedOffsets(
                             id,
-                            partitionsOf(offsets().keySet().stream()
-                                    .map(TopicPartition::topic)
-                                    .collect(Collectors.toSet())));
+                            partitionsOf(Sets.union(
+                                    offsets().keySet().stream()
+                                            .map(TopicPartition::topic)
+                                            .collect(Collectors.toSet()),
+                                    consumed)));
         } catch (UnstableOffsetCommitException pending) {
             return false;
         }
