@@ -513,7 +513,7 @@ final class CompactedInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"stream", "table", "load"})
-    void backlogOfTransactionsIsNotCompacted_onlyTheGapIsFetchedAgain(String reader) {
+    void backlogOfTransactionsIsNotCompacted_onlyASampleIsFetchedAgain(String reader) {
         topology = reader.equals("stream") ? sumOfStream() : sumOfTable("none");
         harness.write(
                 "in",
@@ -543,7 +543,7 @@ final class CompactedInputTest {
                 true,
                 Optional.of(new OffsetGap.Load("table", 500)).filter(any -> reader.equals("load"))));
 
-        assertThat(fetchedOffsets).containsExactly(8L);
+        assertThat(fetchedOffsets).containsExactly(200L);
     }
 
     @Test

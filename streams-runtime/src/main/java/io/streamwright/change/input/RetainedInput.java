@@ -48,8 +48,8 @@ public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and how far a command searches a stream without a suspicion. */
     private static final long SAMPLE_OFFSETS = 20_000;
 
-    /** How far a task's gap is searched in a topic that is not compacted now. */
-    private static final long PROBE_OFFSETS = 8;
+    /** How far to search from a task's first gap in a topic that is not compacted now. The cleaner works from a log's start. */
+    private static final long PROBE_OFFSETS = 200;
 
     /** Users raise {@code delete.retention.ms} after an outage, so a table is checked from this lag on, whatever the setting is now. */
     private static final long MIN_DELETE_RETENTION_MS = 60_000;
@@ -248,7 +248,7 @@ public final class RetainedInput {
     }
 
     /**
-     * Returns false if a gap in a topic that is not compacted has only markers and aborted records. The topic may have been compacted once,
+     * Returns false if a topic is not compacted, and a sample from the gap on lacks no record. The topic may have been compacted once,
      * but to rule that out would read each backlog of transactions twice.
      */
     private boolean mayBeOfCleaner(OffsetGap gap) {

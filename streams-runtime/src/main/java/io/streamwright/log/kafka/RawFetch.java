@@ -35,7 +35,7 @@ record RawFetch(
     private static final int MAX_BYTES = 1 << 20;
 
     /** Keeps the fetch of a short range small. */
-    private static final int BYTES_PER_OFFSET = 4 << 10;
+    private static final int BYTES_PER_OFFSET = 512;
 
     private static final int MAX_WAIT_MS = 500;
 
