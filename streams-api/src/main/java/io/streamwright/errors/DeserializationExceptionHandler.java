@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what happens to an input record that cannot be deserialized (KIP-161, KIP-1034).
  *
- * <p>Set by {@code deserialization.exception.handler}. Called on the worker's thread; one handler may serve several workers, so it
- * must be thread-safe.
+ * <p>Set by {@code deserialization.exception.handler}. Called on the task's thread. Each task creates its own from a class, but all share an object,
+ * which must be thread-safe.
  */
 @FunctionalInterface
 public interface DeserializationExceptionHandler extends Configurable {

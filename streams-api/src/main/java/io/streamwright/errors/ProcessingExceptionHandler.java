@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what happens when a processor throws (KIP-1033, KIP-1034).
  *
- * <p>Set by {@code processing.exception.handler}. Called on the worker's thread; one handler may serve several workers, so it
- * must be thread-safe.
+ * <p>Set by {@code processing.exception.handler}. Called on the task's thread. Each task creates its own from a class, but all share an object,
+ * which must be thread-safe.
  */
 @FunctionalInterface
 public interface ProcessingExceptionHandler extends Configurable {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Decides what happens to an output record that cannot be serialized or is rejected when sent (KIP-210, KIP-399,
  * KIP-1034).
  *
- * <p>Set by {@code production.exception.handler}. Called on the task's stream thread; one handler may serve several
- * threads, so it must be thread-safe.
+ * <p>Set by {@code production.exception.handler}. Called on the task's thread. Each task creates its own from a class, but all share an object,
+ * which must be thread-safe.
  */
 @FunctionalInterface
 public interface ProductionExceptionHandler extends Configurable {

@@ -2,7 +2,7 @@ package io.streamwright.processor;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Extracts the event time from an input record. Must be thread-safe, because tasks may share it. */
+/** Extracts the event time from an input record. Tasks share one that the topology names, so that must be thread-safe. */
 @FunctionalInterface
 public interface TimestampExtractor {
 

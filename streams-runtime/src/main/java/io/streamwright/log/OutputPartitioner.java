@@ -1,6 +1,8 @@
 package io.streamwright.log;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.loop.LastSteps;
+import io.streamwright.loop.Owner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.Partitioner;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -24,21 +27,25 @@ import org.jspecify.annotations.Nullable;
  * <p>The producer cannot do that, because a task needs each record's partition before it commits. The user's partitioner
  * sees the topics written so far, with all partitions available on a placeholder broker.
  *
- * <p>Thread-safe: one lock, which is taken only for a user's partitioner.
+ * <p>Thread-safe: one lock, which is taken only for a user's partitioner. Each worker has {@linkplain #ofWorker its own}, as each producer of
+ * Kafka Streams has.
  */
 public final class OutputPartitioner implements AutoCloseable {
     /** The result for a record that may go to any partition. No valid partition is negative. */
     public static final int ANY = Integer.MIN_VALUE;
 
-    public static final OutputPartitioner DEFAULT = new OutputPartitioner(null, topic -> false);
+    public static final OutputPartitioner DEFAULT = new OutputPartitioner(() -> null, topic -> false);
 
+    private final Supplier<@Nullable Partitioner> newCustom;
     private final @Nullable Partitioner custom;
     private final Predicate<String> ignoresKeys;
     private final Map<String, Integer> partitionCounts = new HashMap<>();
+    private final Map<Thread, OutputPartitioner> ofWorkers = new HashMap<>();
     private Cluster cluster = Cluster.empty();
 
-    private OutputPartitioner(@Nullable Partitioner custom, Predicate<String> ignoresKeys) {
-        this.custom = custom;
+    private OutputPartitioner(Supplier<@Nullable Partitioner> newCustom, Predicate<String> ignoresKeys) {
+        this.newCustom = newCustom;
+        this.custom = newCustom.get();
         this.ignoresKeys = ignoresKeys;
     }
 
@@ -51,7 +58,7 @@ public final class OutputPartitioner implements AutoCloseable {
         AbstractConfig settings = settingsIn(config);
         boolean ignoresKeys = settings.getBoolean(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG);
         return new OutputPartitioner(
-                settings.getConfiguredInstance(ProducerConfig.PARTITIONER_CLASS_CONFIG, Partitioner.class),
+                () -> settings.getConfiguredInstance(ProducerConfig.PARTITIONER_CLASS_CONFIG, Partitioner.class),
                 topic -> ignoresKeys && !isInput.test(topic));
     }
 
@@ -81,6 +88,13 @@ public final class OutputPartitioner implements AutoCloseable {
         return config.getProducerConfigs(config.applicationId() + "-producer");
     }
 
+    /** Returns the calling worker's partitioner, which is closed with this one. */
+    public synchronized OutputPartitioner ofWorker() {
+        return custom == null
+                ? this
+                : ofWorkers.computeIfAbsent(Owner.caller(), any -> new OutputPartitioner(newCustom, ignoresKeys));
+    }
+
     /** Returns the rule for one topic. */
     public Rule ruleFor(String topic) {
         Partitioner own = custom;
@@ -107,7 +121,9 @@ public final class OutputPartitioner implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (custom != null) {
-            custom.close();
+            List<Runnable> steps = new ArrayList<>(List.of(custom::close));
+            ofWorkers.values().forEach(own -> steps.add(own::close));
+            LastSteps.take(steps);
         }
     }
 

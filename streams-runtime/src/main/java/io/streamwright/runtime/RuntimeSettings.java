@@ -4,6 +4,7 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
@@ -94,17 +95,15 @@ record RuntimeSettings(
                 task.maxIdleMs(),
                 task.maxBufferedRecords(),
                 task.stateMemoryMaxBytes(),
-                Dialect.CURRENT.extractsGlobalTimestampsByDefault()
-                        ? task.defaultExtractor()
-                        : new FailOnInvalidTimestamp(),
-                globalHandlers(),
+                Dialect.CURRENT.extractsGlobalTimestampsByDefault() ? task.newExtractor() : FailOnInvalidTimestamp::new,
+                this::globalHandlers,
                 task.skipsWholeRecords(),
                 task.time());
     }
 
     @SuppressWarnings("deprecation") // the setting is deprecated in Kafka Streams, but applies
     private RecordHandlers globalHandlers() {
-        RecordHandlers all = task.handlers();
+        RecordHandlers all = task.newHandlers().get();
         Object enabled = configs.get(StreamsConfig.PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED_CONFIG);
         if (!Dialect.CURRENT.failsWithGlobalStores() || Boolean.TRUE.equals(enabled)) {
             return all;
@@ -151,10 +150,17 @@ record RuntimeSettings(
         }
     }
 
+    /** Calls a factory once, so that a class which cannot be created or configured fails before the start. */
+    private static <T> Supplier<T> tried(Supplier<T> factory) {
+        var unused = factory.get();
+        return factory;
+    }
+
     static RuntimeSettings of(StreamsConfig config, ErrorTimeline errors) {
         String applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         String clientId = config.getString(StreamsConfig.CLIENT_ID_CONFIG);
         int workers = config.getInt(StreamsConfig.NUM_STREAM_THREADS_CONFIG);
+        ErrorClassifier classifier = config.errorClassifier();
         return new RuntimeSettings(
                 applicationId,
                 InstanceIdentity.create(config),
@@ -182,13 +188,13 @@ record RuntimeSettings(
                         config.getLong(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG),
                         config.getInt(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG),
                         config.stateMemoryMaxBytes(),
-                        config.defaultTimestampExtractor(),
-                        new RecordHandlers(
+                        tried(config::defaultTimestampExtractor),
+                        tried(() -> new RecordHandlers(
                                 config.deserializationExceptionHandler(),
                                 config.processingExceptionHandler(),
                                 config.productionExceptionHandler(),
-                                config.errorClassifier(),
-                                errors),
+                                classifier,
+                                errors)),
                         config.skipsWholeRecords(),
                         TimeSettings.of(config)));
     }

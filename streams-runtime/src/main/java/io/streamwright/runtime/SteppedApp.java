@@ -120,8 +120,7 @@ public final class SteppedApp {
 
     /** Kafka's test driver skips the records of global topics that it cannot deserialize, whatever the handler is. */
     private static TaskSettings skippingUnreadableGlobals(TaskSettings task) {
-        RecordHandlers given = task.handlers();
-        return task.with(new RecordHandlers(
+        return task.withHandlers(given -> new RecordHandlers(
                 new GlobalsSkipped(given.deserialization()),
                 given.processing(),
                 given.production(),

@@ -8,6 +8,7 @@ import io.streamwright.loop.Owner;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
+import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SpecifiedStoreBuilder;
@@ -22,6 +23,7 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.store.view.ViewedStore;
 import io.streamwright.task.fault.RecordFault;
+import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
@@ -104,18 +106,14 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                         settings.stateMemoryMaxBytes()),
                 locations);
         try {
+            RecordHandlers handlers = settings.newHandlers().get();
+            TimestampExtractor extractor = settings.newExtractor().get();
             for (SubTopology part : parts) {
                 String store = storeOf(part);
                 feeds.put(
                         store,
                         new StoreFeed(
-                                store,
-                                part,
-                                context,
-                                settings.handlers(),
-                                settings.skipsWholeRecords(),
-                                settings.defaultExtractor(),
-                                samples));
+                                store, part, context, handlers, settings.skipsWholeRecords(), extractor, samples));
                 positions.put(store, positionsIn(required(locations, store)));
             }
         } catch (Throwable e) {

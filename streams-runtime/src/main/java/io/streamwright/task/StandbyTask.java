@@ -43,7 +43,12 @@ public final class StandbyTask implements AutoCloseable {
                 0);
         this.replicas = TaskReplica.allOf(context.stores());
         try {
-            this.feeds = new StoreFeeds(definition, settings, context);
+            this.feeds = new StoreFeeds(
+                    definition,
+                    settings,
+                    context,
+                    settings.newHandlers().get(),
+                    settings.newExtractor().get());
         } catch (Throwable e) {
             context.stores().close();
             throw e;

@@ -1,7 +1,9 @@
 package io.streamwright.task;
 
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.store.TaskStores;
+import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.input.GapFinder;
@@ -19,15 +21,20 @@ final class StoreFeeds {
     private final List<StoreFeed> feeds = new ArrayList<>();
     private @Nullable RuntimeException failure;
 
-    StoreFeeds(TaskDefinition definition, TaskSettings settings, TaskContext context) {
+    StoreFeeds(
+            TaskDefinition definition,
+            TaskSettings settings,
+            TaskContext context,
+            RecordHandlers handlers,
+            TimestampExtractor extractor) {
         definition.restoredThrough().forEach((store, keeper) -> {
             StoreFeed feed = new StoreFeed(
                     store,
                     definition.subTopology().keeping(keeper),
                     context,
-                    settings.handlers(),
+                    handlers,
                     new SkipScope(definition, settings).isWholeRecord(),
-                    settings.defaultExtractor(),
+                    extractor,
                     definition.samples());
             feeds.add(feed);
             var gaps = new GapFinder(definition.gaps(), context.clock());

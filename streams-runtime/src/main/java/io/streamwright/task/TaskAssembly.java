@@ -1,6 +1,8 @@
 package io.streamwright.task;
 
 import com.google.common.collect.Maps;
+import io.streamwright.log.OutputPartitioner;
+import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
@@ -61,14 +63,15 @@ public record TaskAssembly(
             resources.writer().undoWith(context.cursor().undoLog());
             Appending buffer = resources.writer()::append;
             Output output = outputTo(trace.map(spans -> spans.sendingTo(buffer)).orElse(buffer));
-            RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))
-                    .orElse(settings.handlers());
+            RecordHandlers configured = settings.newHandlers().get();
+            RecordHandlers handlers =
+                    trace.map(spans -> configured.reportingTo(spans::failed)).orElse(configured);
+            TimestampExtractor extractor = settings.newExtractor().get();
             RecordFaults faults = context.rollback().register(faults(definition, environment, handlers, output));
-            var graph =
-                    new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
+            var graph = new ProcessorGraph(definition.subTopology(), context, output, faults, extractor);
             TaskInputs inputs = inputs(definition, environment, graph);
             var budget = new TransactionBudget(context, settings, faults, resources.writer());
-            var feeds = new StoreFeeds(definition, settings, context);
+            var feeds = new StoreFeeds(definition, settings, context, configured, extractor);
             TaskIntake intake = TaskIntake.of(inputs, definition, context, instance);
             var pipeline = new RecordPipeline(context, graph, faults, intake, budget, feeds);
             Executor worker = action -> events.accept(nowMs -> action.run());
@@ -100,10 +103,11 @@ public record TaskAssembly(
     }
 
     private Output outputTo(Appending transaction) {
+        OutputPartitioner partitioner = instance.partitioner().ofWorker();
         return instance.redirection()
-                .map(copies -> new TransactionOutput(
-                        copies.before(transaction), copies.before(partitionCount), instance.partitioner()))
-                .orElseGet(() -> new TransactionOutput(transaction, partitionCount, instance.partitioner()));
+                .map(copies ->
+                        new TransactionOutput(copies.before(transaction), copies.before(partitionCount), partitioner))
+                .orElseGet(() -> new TransactionOutput(transaction, partitionCount, partitioner));
     }
 
     private RecordFaults faults(

@@ -3,6 +3,8 @@ package io.streamwright.task;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.time.TimeSettings;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The limits and defaults of a task.
@@ -13,7 +15,8 @@ import io.streamwright.task.time.TimeSettings;
  * @param maxIdleMs value of {@code max.task.idle.ms}
  * @param maxBufferedRecords the number of queued records at which a partition is paused
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
- * @param defaultExtractor used by sources without their own timestamp extractor
+ * @param newExtractor creates a task's own timestamp extractor, for its sources without one
+ * @param newHandlers creates a task's own exception handlers
  * @param skipsWholeRecords whether {@code errors.skip.scope} is {@code record}
  * @param time the event-time settings
  */
@@ -25,8 +28,8 @@ public record TaskSettings(
         long maxIdleMs,
         int maxBufferedRecords,
         long stateMemoryMaxBytes,
-        TimestampExtractor defaultExtractor,
-        RecordHandlers handlers,
+        Supplier<TimestampExtractor> newExtractor,
+        Supplier<RecordHandlers> newHandlers,
         boolean skipsWholeRecords,
         TimeSettings time) {
 
@@ -40,13 +43,13 @@ public record TaskSettings(
                 maxIdleMs,
                 maxBufferedRecords,
                 stateMemoryMaxBytes,
-                defaultExtractor,
-                handlers,
+                newExtractor,
+                newHandlers,
                 skipsWholeRecords,
                 time);
     }
 
-    public TaskSettings with(RecordHandlers newHandlers) {
+    public TaskSettings withHandlers(UnaryOperator<RecordHandlers> change) {
         return new TaskSettings(
                 commitIntervalMs,
                 transactionTimeoutMs,
@@ -54,8 +57,8 @@ public record TaskSettings(
                 maxIdleMs,
                 maxBufferedRecords,
                 stateMemoryMaxBytes,
-                defaultExtractor,
-                newHandlers,
+                newExtractor,
+                () -> change.apply(newHandlers.get()),
                 skipsWholeRecords,
                 time);
     }

@@ -10,7 +10,7 @@ import io.streamwright.errors.ProductionExceptionHandler;
 import java.util.function.Consumer;
 
 /**
- * The application's exception handlers for individual records, shared by all tasks.
+ * One task's exception handlers for individual records. All tasks share the classifier and the listener.
  *
  * @param classifier decides which processor exceptions are transaction errors
  */
