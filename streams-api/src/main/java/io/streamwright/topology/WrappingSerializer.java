@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
@@ -8,39 +9,40 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serializer of the DSL's own records, which contain values of the user. Confined to the task's thread.
+ * A serializer of the DSL's own records, which contain values of the user. As thread-safe as a serializer that the user gave.
  *
  * @param <T> the records
  * @param <V> the values
  */
 public abstract class WrappingSerializer<T, V> implements Serializer<T>, DefaultSerdesAware {
-    private @Nullable Serializer<V> values;
+    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
+    private final ThreadDefault<Serializer<V>> byDefault =
+            new ThreadDefault<>(serde -> (Serializer<V>) serde.serializer());
+
+    private final @Nullable Serializer<V> given;
 
     /** Wraps a value serializer; null selects the configured default. */
     protected WrappingSerializer(@Nullable Serializer<V> values) {
-        this.values = values;
+        this.given = values;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        if (values == null && valueSerde != null) {
-            values = (Serializer<V>) valueSerde.serializer();
-        }
+    public void useDefaults(
+            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+        byDefault.use(valueSerde);
     }
 
     @Override
     public boolean needsDefault() {
-        return values == null;
+        return given == null;
     }
 
     /** Returns the error message for a missing value serde. */
     protected abstract String missingSerde(String topic);
 
     protected byte[] bytes(String topic, Headers headers, V value) {
-        if (values == null) {
-            throw new ConfigException(missingSerde(topic));
-        }
+        Serializer<V> values =
+                given != null ? given : byDefault.get().orElseThrow(() -> new ConfigException(missingSerde(topic)));
         byte[] data = values.serialize(topic, headers, value);
         if (data == null) {
             throw new SerializationException("serializer " + values.getClass().getName()
@@ -52,8 +54,8 @@ public abstract class WrappingSerializer<T, V> implements Serializer<T>, Default
 
     @Override
     public void close() {
-        if (values != null) {
-            values.close();
+        if (given != null) {
+            given.close();
         }
     }
 }

@@ -131,6 +131,8 @@ final class TaskDefinitions {
                 settings.stateDirectory().resolve(directory).toFile(),
                 settings.keySerde().get(),
                 settings.valueSerde().get(),
+                settings.keySerde(),
+                settings.valueSerde(),
                 services.clock(),
                 services.metrics(),
                 keyWatches);

@@ -76,7 +76,12 @@ public final class StoreSerdes<K, V> {
      * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
     static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context, StoreBytes rows) {
-        StoreSerdes<K, V> serdes = of(spec, topic, context::keySerde, context::valueSerde);
+        StoreSerdes<K, V> serdes = of(
+                spec,
+                topic,
+                context::keySerde,
+                context::valueSerde,
+                context instanceof Defaults task ? task.newKeySerde() : context::keySerde);
         KeyWatch ofStore = KeyWatch.in(context, spec.name());
         if (ofStore != null && !(spec.valueSerde() instanceof OperatorRows.Holding)) {
             // Only a built-in key-value store is known to be ordered by the user's keys.
@@ -99,14 +104,23 @@ public final class StoreSerdes<K, V> {
     }
 
     /** Creates a store's serdes outside a task. The suppliers throw a {@link ConfigException} if there is no default. */
-    @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
     public static <K, V> StoreSerdes<K, V> of(
             StoreSpec<?> spec, String topic, Supplier<Serde<?>> defaultKeys, Supplier<Serde<?>> defaultValues) {
+        return of(spec, topic, defaultKeys, defaultValues, defaultKeys);
+    }
+
+    @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
+    private static <K, V> StoreSerdes<K, V> of(
+            StoreSpec<?> spec,
+            String topic,
+            Supplier<Serde<?>> defaultKeys,
+            Supplier<Serde<?>> defaultValues,
+            Supplier<? extends @Nullable Serde<?>> newKeySerde) {
         String store = spec.name();
         Part<K> keys =
-                Part.of(store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) defaultKeys.get(), defaultKeys);
+                Part.of(store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) defaultKeys.get(), newKeySerde);
         Part<V> values = Part.of(
-                store, "value", (Serde<V>) spec.valueSerde(), () -> (Serde<V>) defaultValues.get(), defaultKeys);
+                store, "value", (Serde<V>) spec.valueSerde(), () -> (Serde<V>) defaultValues.get(), newKeySerde);
         return new StoreSerdes<>(store, topic, ValueLayout.of(spec), keys, values);
     }
 
@@ -254,6 +268,12 @@ public final class StoreSerdes<K, V> {
         return layout.hasHeaders() ? new RecordHeaders(layout.headers(stored, ofDeletion)) : null;
     }
 
+    /** The context of a task. */
+    public interface Defaults {
+        /** Returns the factory of default key serdes, which returns null if there is no default. */
+        Supplier<@Nullable Serde<?>> newKeySerde();
+    }
+
     /**
      * The key serde or the value serde.
      *
@@ -267,7 +287,7 @@ public final class StoreSerdes<K, V> {
                 String what,
                 @Nullable Serde<T> given,
                 Supplier<Serde<T>> configured,
-                Supplier<? extends Serde<?>> defaults) {
+                Supplier<? extends @Nullable Serde<?>> defaults) {
             if (given != null) {
                 if (given.serializer() instanceof DefaultSerdesAware) {
                     useDefaults(given, defaults);
@@ -288,10 +308,10 @@ public final class StoreSerdes<K, V> {
         }
 
         /** Supplies the default key serde to a DSL serde that wraps one. */
-        private static void useDefaults(Serde<?> given, Supplier<? extends Serde<?>> defaultKeys) {
+        private static void useDefaults(Serde<?> given, Supplier<? extends @Nullable Serde<?>> defaultKeys) {
             for (Object side : List.of(given.serializer(), given.deserializer())) {
                 if (side instanceof DefaultSerdesAware aware) {
-                    aware.useDefaults(defaultKeys.get(), null);
+                    aware.useDefaults(defaultKeys, () -> null);
                 }
             }
         }

@@ -1,10 +1,10 @@
 package io.streamwright.dsl.operator;
 
-import static java.util.Objects.requireNonNull;
-
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkTopic;
+import io.streamwright.topology.ThreadDefault;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -21,8 +21,7 @@ public final class OwnTopicSerializer implements Serializer<Object>, DefaultSerd
     private final boolean isKey;
     private final @Nullable Serializer<?> given;
 
-    // Volatile: each task sets it.
-    private volatile @Nullable Serializer<?> byDefault;
+    private final ThreadDefault<Serializer<?>> byDefault = new ThreadDefault<>(Serde::serializer);
 
     public OwnTopicSerializer(SinkTopic shared, SinkDefinition<?, ?> sink, boolean isKey) {
         Serde<?> serde = isKey ? sink.keySerde() : sink.valueSerde();
@@ -33,9 +32,9 @@ public final class OwnTopicSerializer implements Serializer<Object>, DefaultSerd
     }
 
     @Override
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        Serde<?> serde = isKey ? keySerde : valueSerde;
-        byDefault = serde == null ? null : serde.serializer();
+    public void useDefaults(
+            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+        byDefault.use(isKey ? keySerde : valueSerde);
         if (given instanceof DefaultSerdesAware aware) {
             aware.useDefaults(keySerde, valueSerde);
         }
@@ -49,7 +48,8 @@ public final class OwnTopicSerializer implements Serializer<Object>, DefaultSerd
     @Override
     @SuppressWarnings("unchecked") // types were checked at the DSL call
     public byte[] serialize(String topic, Headers headers, Object data) {
-        var serializer = (Serializer<Object>) (given != null ? given : requireNonNull(byDefault));
+        var serializer =
+                (Serializer<Object>) (given != null ? given : byDefault.get().orElseThrow());
         return serializer.serialize(shared.ownTopicOf(sink, topic), headers, data);
     }
 }

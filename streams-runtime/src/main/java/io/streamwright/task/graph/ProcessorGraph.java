@@ -13,7 +13,6 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.output.Output;
-import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
@@ -253,7 +252,7 @@ public final class ProcessorGraph {
             if (given == null) {
                 return new InputFormat(part, defaultSide(node, part, Serde::deserializer), true);
             }
-            useDefaults(given);
+            task.environment().supplyDefaults(given);
             return new InputFormat(part, given, false);
         }
 
@@ -261,7 +260,7 @@ public final class ProcessorGraph {
         private OutputFormat output(SerializationExceptionOrigin origin, SinkNode node, @Nullable Serializer<?> given) {
             String part = origin == SerializationExceptionOrigin.KEY ? "key" : "value";
             if (given != null) {
-                useDefaults(given);
+                task.environment().supplyDefaults(given);
             }
             return new OutputFormat(
                     origin,
@@ -279,13 +278,6 @@ public final class ProcessorGraph {
         private static boolean isInternal(SinkNode node) {
             return node.target() instanceof SinkNode.FixedTopic fixed
                     && fixed.topic().internal();
-        }
-
-        private void useDefaults(Object serializerOrDeserializer) {
-            if (serializerOrDeserializer instanceof DefaultSerdesAware aware) {
-                aware.useDefaults(
-                        task.environment().keySerde(), task.environment().valueSerde());
-            }
         }
 
         /** Returns the default serializer or deserializer. A serde may lack one that no record needs. */

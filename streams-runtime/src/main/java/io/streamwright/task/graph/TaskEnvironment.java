@@ -5,10 +5,12 @@ import io.streamwright.Strictness;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.topology.DefaultSerdesAware;
 import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param stateDirectory the directory of the task's stores
  * @param keySerde the default key serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param valueSerde the default value serde; without one, null if strict, and otherwise a {@link MissingSerde}
+ * @param newKeySerde creates a further default key serde, or returns null
+ * @param newValueSerde creates a further default value serde, or returns null
  * @param clock the time source for commits and punctuations
  * @param keyWatches by repartition topic, and by {@link KeyWatch#nameOf} for stores
  */
@@ -30,6 +34,8 @@ public record TaskEnvironment(
         File stateDirectory,
         @Nullable Serde<?> keySerde,
         @Nullable Serde<?> valueSerde,
+        Supplier<@Nullable Serde<?>> newKeySerde,
+        Supplier<@Nullable Serde<?>> newValueSerde,
         Clock clock,
         StreamsMetrics metrics,
         Map<String, KeyWatch> keyWatches) {
@@ -46,6 +52,13 @@ public record TaskEnvironment(
 
     public Strictness strictness() {
         return Strictness.of(configs);
+    }
+
+    /** Passes the defaults to a serializer or deserializer of the DSL that wraps one. */
+    void supplyDefaults(Object serializerOrDeserializer) {
+        if (serializerOrDeserializer instanceof DefaultSerdesAware aware) {
+            aware.useDefaults(newKeySerde, newValueSerde);
+        }
     }
 
     Serde<?> requiredKeySerde() {

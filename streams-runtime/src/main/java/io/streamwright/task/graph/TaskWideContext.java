@@ -7,11 +7,13 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.committed.FullStoreContext;
 import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public class TaskWideContext implements FullStoreContext, KeyWatch.Source {
+public class TaskWideContext implements FullStoreContext, KeyWatch.Source, StoreSerdes.Defaults {
     final TaskContext task;
 
     TaskWideContext(TaskContext task) {
@@ -51,6 +53,11 @@ public class TaskWideContext implements FullStoreContext, KeyWatch.Source {
     @Override
     public Serde<?> keySerde() {
         return task.environment().requiredKeySerde();
+    }
+
+    @Override
+    public Supplier<@Nullable Serde<?>> newKeySerde() {
+        return task.environment().newKeySerde();
     }
 
     @Override

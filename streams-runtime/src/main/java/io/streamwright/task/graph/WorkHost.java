@@ -15,7 +15,6 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.sink.SinkDelivery;
 import io.streamwright.task.sink.SinkRecords;
 import io.streamwright.task.timer.StoredTimers;
-import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.InputId;
 import io.streamwright.topology.OperatorWork;
@@ -94,9 +93,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     private <T extends @Nullable Object> Deserializer<T> deserializer(
             @Nullable Serde<T> given, Supplier<Serde<?>> byDefault) {
         Deserializer<T> deserializer = (given != null ? given : (Serde<T>) byDefault.get()).deserializer();
-        if (deserializer instanceof DefaultSerdesAware aware) {
-            aware.useDefaults(task.environment().keySerde(), task.environment().valueSerde());
-        }
+        task.environment().supplyDefaults(deserializer);
         return deserializer;
     }
 

@@ -1,11 +1,12 @@
 package io.streamwright.dsl.operator.combine;
 
-import static java.util.Objects.requireNonNull;
-
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
+import io.streamwright.topology.ThreadDefault;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Any other record is a single one, exactly as in a plain repartition topic.
  * </ul>
  *
- * <p>Confined to the task's thread.
+ * <p>As thread-safe as the serdes that the user gave.
  */
 public final class CombinedValues
         implements Serializer<Object>, Deserializer<Object>, DefaultSerdesAware, HeldData.OfTopic {
@@ -36,8 +37,9 @@ public final class CombinedValues
 
     private final String topicName;
     private final String store;
-    private @Nullable Serde<Object> values;
-    private @Nullable Serde<Object> aggregates;
+    private final @Nullable Serde<Object> values;
+    private final @Nullable Serde<Object> aggregates;
+    private final ThreadDefault<Serde<Object>> byDefault = new ThreadDefault<>(CombinedValues::fixed);
 
     /**
      * Creates the format. A null serde selects the configured default.
@@ -58,11 +60,9 @@ public final class CombinedValues
     }
 
     @Override
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        if (valueSerde != null) {
-            values = values != null ? values : fixed(valueSerde);
-            aggregates = aggregates != null ? aggregates : fixed(valueSerde);
-        }
+    public void useDefaults(
+            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+        byDefault.use(valueSerde);
     }
 
     @Override
@@ -86,10 +86,10 @@ public final class CombinedValues
         return applicationId + "-" + topicName;
     }
 
-    /** Returns the format of partial aggregates, given the topic's full name. */
+    /** Returns the format of partial aggregates for the calling thread, given the topic's full name. */
     Partial.Format partials(String topic) {
         String prefix = topic.substring(0, topic.length() - topicName.length());
-        return new Partial.Format(requireNonNull(aggregates, "serde of the aggregates"), prefix + store + "-changelog");
+        return new Partial.Format(orDefault(aggregates, "aggregates"), prefix + store + "-changelog");
     }
 
     @Override
@@ -121,7 +121,16 @@ public final class CombinedValues
     }
 
     private Serde<Object> singles() {
-        return requireNonNull(values, "value serde of the grouping");
+        return orDefault(values, "grouped values");
+    }
+
+    private Serde<Object> orDefault(@Nullable Serde<Object> given, String what) {
+        return given != null
+                ? given
+                : byDefault
+                        .get()
+                        .orElseThrow(() -> new ConfigException(
+                                "the " + what + " of store " + store + " have no serde: set default.value.serde"));
     }
 
     @Override

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deserializes the subscription responses of a foreign-key join, in the format of {@link ResponseSerializer}.
  *
- * <p>Confined to the task's thread.
- *
  * @param <V> the values of the right table
  */
 public final class ResponseDeserializer<V> extends WrappingDeserializer<SubscriptionResponse<V>, V> {

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A value without bytes, such as a default Protobuf message, is told from a missing row by a header. Kafka Streams ignores it.
- *
- * <p>Confined to the task's thread.
  */
 public final class ResponseSerializer<V> extends WrappingSerializer<SubscriptionResponse<V>, V> {
     static final byte VERSION = 0;

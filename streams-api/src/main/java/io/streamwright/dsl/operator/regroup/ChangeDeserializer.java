@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Deserializes the old and new values that {@link ChangeSerializer} writes to the repartition topic of {@code
  * KTable.groupBy}. Also accepts the Kafka Streams variant with flags 3 to 5, in which an "is latest" byte precedes the
  * flag (KIP-914).
- *
- * <p>Confined to the task's thread.
  */
 public final class ChangeDeserializer<V> extends WrappingDeserializer<Change<V>, V> {
     private static final int FLAGS_WITH_LATEST = 3;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * both:             length of new as a zig-zag varint, new, old, 2
  * </pre>
  *
- * <p>Confined to the task's thread.
- *
  * @param <V> the values
  */
 public final class ChangeSerializer<V> extends WrappingSerializer<Change<V>, V> {

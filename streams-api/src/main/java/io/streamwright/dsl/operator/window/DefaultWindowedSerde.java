@@ -6,9 +6,11 @@ import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.ThreadDefault;
 import io.streamwright.topology.WindowSuffix;
-import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -55,12 +57,12 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
 
     private static final class Writing<K> implements WindowedSerializer<K>, DefaultSerdesAware, WindowSuffix {
         private final int windowBytes;
-        private final Function<Serializer<K>, WindowedSerializer<K>> writing;
-        private @Nullable WindowedSerializer<K> keys;
+        private final ThreadDefault<WindowedSerializer<K>> keys;
 
+        @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
         Writing(int windowBytes, Function<Serializer<K>, WindowedSerializer<K>> writing) {
             this.windowBytes = windowBytes;
-            this.writing = writing;
+            this.keys = new ThreadDefault<>(serde -> writing.apply((Serializer<K>) serde.serializer()));
         }
 
         @Override
@@ -69,13 +71,13 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
-        public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-            keys = keySerde == null ? null : writing.apply((Serializer<K>) keySerde.serializer());
+        public void useDefaults(
+                Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+            keys.use(keySerde);
         }
 
         private WindowedSerializer<K> keys() {
-            return Objects.requireNonNull(keys, MISSING);
+            return keys.get().orElseThrow(() -> new ConfigException(MISSING));
         }
 
         @Override
@@ -100,21 +102,21 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
     }
 
     private static final class Reading<K> implements Deserializer<Windowed<K>>, DefaultSerdesAware {
-        private final Function<Deserializer<K>, Deserializer<Windowed<K>>> reading;
-        private @Nullable Deserializer<Windowed<K>> keys;
+        private final ThreadDefault<Deserializer<Windowed<K>>> keys;
 
+        @SuppressWarnings("unchecked") // as above
         Reading(Function<Deserializer<K>, Deserializer<Windowed<K>>> reading) {
-            this.reading = reading;
+            this.keys = new ThreadDefault<>(serde -> reading.apply((Deserializer<K>) serde.deserializer()));
         }
 
         @Override
-        @SuppressWarnings("unchecked") // as above
-        public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-            keys = keySerde == null ? null : reading.apply((Deserializer<K>) keySerde.deserializer());
+        public void useDefaults(
+                Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+            keys.use(keySerde);
         }
 
         private Deserializer<Windowed<K>> keys() {
-            return Objects.requireNonNull(keys, MISSING);
+            return keys.get().orElseThrow(() -> new ConfigException(MISSING));
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
@@ -23,7 +24,8 @@ public final class WindowedSinkSerializer<K>
     }
 
     @Override
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
+    public void useDefaults(
+            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
         if (keys instanceof DefaultSerdesAware aware) {
             aware.useDefaults(keySerde, valueSerde);
         }

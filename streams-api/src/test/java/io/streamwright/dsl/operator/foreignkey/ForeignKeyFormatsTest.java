@@ -184,8 +184,8 @@ final class ForeignKeyFormatsTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("default.value.serde");
         // when
-        serializer.useDefaults(null, Serdes.String());
-        deserializer.useDefaults(null, Serdes.String());
+        serializer.useDefaults(() -> null, Serdes::String);
+        deserializer.useDefaults(() -> null, Serdes::String);
         // then
         assertThat(serializer.serialize(TOPIC, headers, response)).isEqualTo(written);
         assertThat(deserializer.deserialize(TOPIC, headers, written)).isEqualTo(response);

@@ -114,8 +114,8 @@ final class ChangeSerdeTest {
         ChangeSerializer<String> open = new ChangeSerializer<>(TOPIC, null);
         ChangeDeserializer<String> openReader = new ChangeDeserializer<>(TOPIC, null);
         // when
-        open.useDefaults(Serdes.Long(), Serdes.String());
-        openReader.useDefaults(Serdes.Long(), Serdes.String());
+        open.useDefaults(Serdes::Long, Serdes::String);
+        openReader.useDefaults(Serdes::Long, Serdes::String);
         // then
         byte[] bytes = open.serialize(TOPIC, headers, new Change<>("new", "old"));
         assertThat(openReader.deserialize(TOPIC, headers, bytes)).isEqualTo(new Change<>("new", "old"));
@@ -125,7 +125,7 @@ final class ChangeSerdeTest {
     void serdeLeftOpenAndNotConfigured_isRefusedWithTheRemedy() {
         // given
         ChangeSerializer<String> open = new ChangeSerializer<>(TOPIC, null);
-        open.useDefaults(null, null);
+        open.useDefaults(() -> null, () -> null);
         // when, then
         assertThatThrownBy(() -> open.serialize(TOPIC, headers, new Change<>("new", null)))
                 .isInstanceOf(ConfigException.class)
