@@ -23,8 +23,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -46,7 +44,7 @@ final class Lifecycle implements Supervisor {
     private final StatusBoard board;
     private final AtomicLong uncaught = new AtomicLong();
     private final Cleanup cleanup;
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final Termination termination = new Termination(this::isNeeded);
     private final Queue<Change> changes = new ArrayDeque<>();
     private final Set<String> notReady = new HashSet<>();
     private final Set<String> threads = new HashSet<>();
@@ -352,7 +350,11 @@ final class Lifecycle implements Supervisor {
             completeShutdown();
             return true;
         }
-        return !isInListener() && !isOwnThread() && awaitEnd(timeout);
+        return !isInListener() && !isOwnThread() && termination.awaitEnd(timeout);
+    }
+
+    private synchronized boolean isNeeded(Thread thread) {
+        return thread == inListener || inHandler.contains(thread) || threads.contains(thread.getName());
     }
 
     private synchronized boolean isInListener() {
@@ -420,14 +422,9 @@ final class Lifecycle implements Supervisor {
         }
     }
 
-    /** Waits until the application has ended, and returns whether it has. */
-    boolean awaitEnd(Duration timeout) {
-        try {
-            return ended.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+    /** Waits until the application has ended and its state listener has returned, or the thread is interrupted. */
+    void awaitEnd() {
+        termination.awaitAnnouncement();
     }
 
     private boolean move(State next, String reason) {
@@ -456,6 +453,9 @@ final class Lifecycle implements Supervisor {
     private void announce(State next, State old, String reason) {
         LOG.info("application {} state={} was={} reason={}", applicationId, next, old, reason);
         board.signal();
+        if (next.hasCompletedShutdown()) {
+            termination.ended();
+        }
         deliver();
     }
 
@@ -478,7 +478,7 @@ final class Lifecycle implements Supervisor {
                 inListener = null;
             }
             if (change.next.hasCompletedShutdown()) {
-                ended.countDown();
+                termination.announced();
             }
         }
     }

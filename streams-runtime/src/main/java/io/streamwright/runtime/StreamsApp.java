@@ -288,7 +288,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         ShutdownHook hook = new ShutdownHook(clientId + "-shutdown", this::close);
         try (hook) {
             start();
-            lifecycle.awaitEnd(FOREVER);
+            lifecycle.awaitEnd();
             close();
         } catch (RuntimeException | Error e) {
             if (!e.equals(lifecycle.failure())) {
@@ -613,7 +613,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /**
      * Commits open transactions, then closes all tasks and the log client. Does not wait when called from a listener or
-     * one of the application's threads. The instance leaves its group, unless {@code group.instance.id} is set.
+     * one of the application's threads, nor for a callback that is in {@code System.exit}. Waits at most a second for the
+     * state listener's last call. The instance leaves its group, unless {@code group.instance.id} is set.
      *
      * @param timeout the maximum wait, after which the shutdown continues in the background
      * @return whether the shutdown has completed
