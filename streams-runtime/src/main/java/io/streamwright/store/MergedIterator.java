@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.store.Overlay.Change;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CopiedEntries;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The changes are a copy. Committed entries come from the backend, or from memory after {@link #detach}.
  *
- * <p>Confined to the task's thread.
+ * <p>A processor may pass it to one other thread. Calls of the backend hold the monitor, because reading a closed storage would crash the JVM.
  */
 final class MergedIterator implements StoreIterator {
     private final List<Change> changes;
@@ -27,7 +28,8 @@ final class MergedIterator implements StoreIterator {
     /** The current entry; null when exhausted. */
     private @Nullable Entry entry;
 
-    private boolean closed;
+    // Volatile: changed under the monitor, read without.
+    private volatile boolean closed;
 
     // For the metrics of OpenIterators.
     long timerStart;
@@ -93,7 +95,10 @@ final class MergedIterator implements StoreIterator {
     }
 
     @Override
-    public void advance() {
+    public synchronized void advance() {
+        if (closed) {
+            throw new InvalidStateStoreException("an iterator was used after it was closed: its task may have moved");
+        }
         entry = findNext();
     }
 
@@ -123,7 +128,10 @@ final class MergedIterator implements StoreIterator {
     }
 
     /** Copies the remaining committed entries, so that later commits do not affect this iterator. */
-    void detach() {
+    synchronized void detach() {
+        if (closed) {
+            return;
+        }
         BytesIterator rest = CopiedEntries.of(committed);
         committed.close();
         committed = rest;
@@ -131,12 +139,15 @@ final class MergedIterator implements StoreIterator {
 
     @Override
     public void close() {
-        if (!closed) {
+        // The entry stays, or a reader on another thread could take the close for the end of the range.
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
-            entry = null;
             committed.close();
-            onClose.accept(this);
         }
+        onClose.accept(this);
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Finding a call site costs as much as a store lookup, so call sites are recorded only once a leak is likely:
  * several iterators are open at once, or one stays open between records. A processor that leaks one will leak more.
  *
- * <p>Confined to the task's thread.
+ * <p>Confined to the task's thread, except that any thread may close an iterator. No iterator is called under the monitor.
  */
 final class OpenIterators {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIterators.class);
@@ -43,6 +43,10 @@ final class OpenIterators {
 
     private long oldestOpenedMs = Long.MAX_VALUE;
     private long opened;
+
+    // Volatile: changed under the monitor, and read without it after each record.
+    private volatile int count;
+
     private boolean anyLeaked;
     private long warnsFrom = FIRST_WARNING;
 
@@ -50,23 +54,29 @@ final class OpenIterators {
         this.store = store;
     }
 
-    void add(MergedIterator iterator) {
+    synchronized void add(MergedIterator iterator) {
         boolean noted = anyLeaked || openedAt.size() >= NOTED_FROM;
         iterator.timerStart = durations.start();
         opened++;
         open.add(iterator);
+        count = open.size();
         openedAt.add(noted ? IteratorCallSite.find() : NOT_NOTED);
     }
 
-    void remove(MergedIterator iterator) {
+    synchronized void remove(MergedIterator iterator) {
         durations.stop(iterator.timerStart);
         int index = open.lastIndexOf(iterator);
         open.remove(index);
+        count = open.size();
         openedAt.remove(index);
     }
 
     void forEach(Consumer<MergedIterator> action) {
-        open.forEach(action);
+        all().forEach(action);
+    }
+
+    private synchronized List<MergedIterator> all() {
+        return List.copyOf(open);
     }
 
     /** Returns how many were ever opened. */
@@ -75,7 +85,7 @@ final class OpenIterators {
     }
 
     int count() {
-        return openedAt.size();
+        return count;
     }
 
     void publishMetrics(MetricGroup state) {
@@ -85,7 +95,7 @@ final class OpenIterators {
     }
 
     /** Dates the iterators that stay open between records, which saves reading the clock for all others. */
-    private void noteAges() {
+    private synchronized void noteAges() {
         long nowMs = Clock.system().nowMs();
         open.forEach(iterator -> iterator.firstSeenMs = Math.min(iterator.firstSeenMs, nowMs));
         oldestOpenedMs = open.isEmpty() ? Long.MAX_VALUE : open.get(0).firstSeenMs;
@@ -97,7 +107,7 @@ final class OpenIterators {
     }
 
     /** Notes that iterators are open while no record is being processed, and warns if there are many. */
-    void leaked(TaskId task) {
+    synchronized void leaked(TaskId task) {
         anyLeaked = true;
         if (openedAt.size() >= warnsFrom) {
             warnsFrom = (long) openedAt.size() * NEXT_WARNING_TIMES;
@@ -113,7 +123,7 @@ final class OpenIterators {
 
     /** Closes leaked iterators and logs a warning. */
     void close(TaskId task) {
-        if (openedAt.isEmpty()) {
+        if (count == 0) {
             return;
         }
         LOG.warn(
@@ -121,13 +131,13 @@ final class OpenIterators {
                         + "iterator, best with try-with-resources, as it holds memory outside of the heap. They were opened at {}",
                 task,
                 store,
-                openedAt.size(),
+                count,
                 places());
-        List.copyOf(open).forEach(MergedIterator::close);
+        forEach(MergedIterator::close);
     }
 
     /** Returns the recorded call sites of the open iterators. */
-    Set<String> places() {
+    synchronized Set<String> places() {
         Set<String> places = new TreeSet<>(openedAt);
         places.remove(NOT_NOTED);
         return places;

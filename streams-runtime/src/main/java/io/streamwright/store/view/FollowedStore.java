@@ -5,10 +5,10 @@ import io.streamwright.loop.Owner;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
@@ -28,7 +28,7 @@ final class FollowedStore implements StoreBytes {
     private final CommittedStore committed;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final Owner owner;
-    private final Set<Walk> iterators = new LinkedHashSet<>();
+    private final Set<Walk> iterators = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     FollowedStore(String name, CommittedStore committed, Supplier<Map<TopicPartition, Long>> consumed) {
@@ -108,7 +108,7 @@ final class FollowedStore implements StoreBytes {
         List.copyOf(iterators).forEach(Walk::close);
     }
 
-    /** An iterator that is tracked until it is closed. Confined to the reading thread. */
+    /** An iterator that is tracked until it is closed. A processor may pass it to another thread, so each call holds its monitor. */
     private final class Walk implements StoreIterator {
         private final BytesIterator entries;
         private boolean ended;
@@ -118,32 +118,39 @@ final class FollowedStore implements StoreBytes {
         }
 
         @Override
-        public boolean isValid() {
-            return entries.isValid();
+        public synchronized boolean isValid() {
+            return open().isValid();
         }
 
         @Override
-        public Bytes key() {
-            return entries.key();
+        public synchronized Bytes key() {
+            return open().key();
         }
 
         @Override
-        public byte[] value() {
-            return entries.value();
+        public synchronized byte[] value() {
+            return open().value();
         }
 
         @Override
-        public void advance() {
-            entries.advance();
+        public synchronized void advance() {
+            open().advance();
+        }
+
+        private BytesIterator open() {
+            if (ended) {
+                throw new InvalidStateStoreException("an iterator of store " + name + " was used after it was closed");
+            }
+            return entries;
         }
 
         @Override
-        public boolean isClosed() {
+        public synchronized boolean isClosed() {
             return ended;
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             if (!ended) {
                 ended = true;
                 entries.close();
