@@ -1,9 +1,11 @@
 package io.streamwright.store.memory;
 
+import com.google.common.collect.Sets;
 import io.streamwright.loop.MemoryBudget;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -129,14 +131,20 @@ public final class StateMemory {
         return flushes.get() >= MAX_FLUSHES;
     }
 
-    /** Evicts until the budget is met. The caller must hold no storage lock, since this takes those of other tasks. */
+    /**
+     * Evicts until the budget is met, or only busy stores are left. The caller must hold no storage lock, since this takes those of other
+     * tasks.
+     */
     void reclaim() {
+        Set<Member> busy = Set.of();
         while (usedBytes() > maxBytes) {
-            Member largest = largest();
+            Member largest = largestExcept(busy);
             if (largest == null || largest.evictableBytes() == 0) {
                 return;
             }
-            largest.evict();
+            if (!largest.evict()) {
+                busy = Sets.union(busy, Set.of(largest));
+            }
         }
     }
 
@@ -150,13 +158,13 @@ public final class StateMemory {
         }
         Member chosen = evictingAhead;
         if (chosen == null || !members.containsKey(chosen)) {
-            chosen = largest();
+            chosen = largestExcept(Set.of());
         }
         evictingAhead = chosen == null || chosen.evictableBytes() == 0 || chosen.evictAhead() ? null : chosen;
     }
 
-    private @Nullable Member largest() {
-        return members.keySet().stream()
+    private @Nullable Member largestExcept(Set<Member> busy) {
+        return Sets.difference(members.keySet(), busy).stream()
                 .max(Comparator.comparingLong(Member::evictableBytes))
                 .orElse(null);
     }
@@ -170,8 +178,10 @@ public final class StateMemory {
         /**
          * Frees part of the store's memory. A failure is not thrown here, but at the next write of the store's own
          * task.
+         *
+         * @return false if the store is in a call of the user's code, for which no other task may wait
          */
-        void evict();
+        boolean evict();
 
         /**
          * Like {@link #evict}, but waits neither for the disk nor for the store's task. Returns false if a later call

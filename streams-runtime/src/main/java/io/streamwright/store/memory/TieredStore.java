@@ -361,11 +361,21 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     }
 
     @Override
-    public void evict() {
-        evicting(() -> {
-            syncDisk();
-            evictWritten();
-        });
+    public boolean evict() {
+        if (writesBehind()) {
+            lock.exclusive().lock();
+        } else if (!lock.exclusive().tryLock()) {
+            return false;
+        }
+        try {
+            evicting(() -> {
+                syncDisk();
+                evictWritten();
+            });
+            return true;
+        } finally {
+            lock.exclusive().unlock();
+        }
     }
 
     @Override
@@ -395,8 +405,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         }
     }
 
+    /** Needs the write lock. */
     private void evicting(Runnable eviction) {
-        lock.exclusive().lock();
         try {
             // A store that was closed meanwhile is empty, and its disk must not be touched.
             if (accountedBytes > 0) {
@@ -404,8 +414,6 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             }
         } catch (RuntimeException e) {
             evictionFailure = e;
-        } finally {
-            lock.exclusive().unlock();
         }
     }
 

@@ -94,7 +94,7 @@ final class StateMemoryTest {
         }
 
         @Override
-        public void evict() {
+        public boolean evict() {
             throw new AssertionError("eviction ahead must not wait for the disk");
         }
 
