@@ -52,7 +52,7 @@ public class Dialect {
         return false;
     }
 
-    /** Returns whether a query waits for the commit of earlier writes to the entries that it reads. */
+    /** Returns whether a query waits by default for the commit of earlier writes to the entries that it reads. */
     public boolean queriesAwaitWrites() {
         return false;
     }

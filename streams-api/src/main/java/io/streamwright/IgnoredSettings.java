@@ -47,13 +47,6 @@ final class IgnoredSettings {
         }
         add(STREAMS, "topology.description.push.enabled", is("false"), "the topology is not sent to the brokers");
         add(STREAMS, "upgrade.from", is(), "an upgrade needs no setting");
-        if (!Dialect.CURRENT.queriesAwaitWrites()) {
-            add(
-                    STREAMS,
-                    StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG,
-                    is("READ_COMMITTED"),
-                    "queries see only committed data");
-        }
         for (List<String> prefixes : List.of(PRODUCERS, CONSUMERS, List.of(ADMIN_CLIENT_PREFIX))) {
             List<String> ofClients =
                     prefixes.stream().filter(prefix -> !prefix.isEmpty()).toList();

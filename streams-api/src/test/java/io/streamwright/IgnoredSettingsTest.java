@@ -14,7 +14,6 @@ final class IgnoredSettingsTest {
     @CsvSource({
         "upgrade.from, 3.9",
         "group.protocol, streams",
-        "default.interactive.query.isolation.level, READ_UNCOMMITTED",
         "partitioner.availability.timeout.ms, 100",
         "producer.partitioner.rack.aware, true",
         "producer.acks, 1",

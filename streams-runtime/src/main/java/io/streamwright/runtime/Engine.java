@@ -261,6 +261,9 @@ final class Engine {
         resources.writer().offerRowsTo(new RowPicker(rowReaders));
         Task task = new TaskAssembly(settings.task().sharedBy(initialTasks), forTasks, input, topics.outputLookup())
                 .build(definitions.definition(spec, globalStores()), definitions.environment(id), resources, events);
+        if (!isolationLevelIs("READ_COMMITTED")) {
+            task.view().showOwnWrites();
+        }
         if (queriesAwaitWrites() && !task.view().stores().isEmpty()) {
             TransactionEvent commit = nowMs -> {
                 if (task.isRunning()) {
@@ -278,8 +281,15 @@ final class Engine {
     }
 
     private boolean queriesAwaitWrites() {
-        Object level = settings.configs().get(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG);
-        return Dialect.CURRENT.queriesAwaitWrites() && !"READ_COMMITTED".equalsIgnoreCase(String.valueOf(level));
+        return Dialect.CURRENT.queriesAwaitWrites()
+                ? !isolationLevelIs("READ_COMMITTED")
+                : isolationLevelIs("READ_UNCOMMITTED");
+    }
+
+    /** Renamed code has only the settings that the user gave. */
+    private boolean isolationLevelIs(String level) {
+        Object given = settings.configs().get(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG);
+        return level.equalsIgnoreCase(String.valueOf(given).strip());
     }
 
     /**

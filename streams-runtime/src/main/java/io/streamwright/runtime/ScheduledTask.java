@@ -92,6 +92,11 @@ final class ScheduledTask {
         return true;
     }
 
+    /** Gives the task a turn, and returns whether it had work. */
+    boolean step(long nowMs) {
+        return standIn.call(task.id(), () -> task.view().runAsTask(() -> task.step(nowMs)));
+    }
+
     void commit(long nowMs) {
         recordsAtCommit = task.recordsAndResults();
         ifOpen(open -> open.commit(nowMs));
@@ -101,7 +106,10 @@ final class ScheduledTask {
     void ifOpen(Consumer<Task> action) {
         standIn.run(task.id(), () -> {
             if (!task.isClosed()) {
-                action.accept(task);
+                task.view().runAsTask(() -> {
+                    action.accept(task);
+                    return true;
+                });
                 changed();
             }
         });

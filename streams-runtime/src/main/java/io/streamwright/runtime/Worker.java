@@ -379,8 +379,7 @@ final class Worker {
 
     private boolean runTurn(ScheduledTask scheduled, long nowMs) {
         long start = meter.now();
-        boolean worked =
-                standIn.call(scheduled.task().id(), () -> scheduled.task().step(nowMs));
+        boolean worked = scheduled.step(nowMs);
         if (worked) {
             scheduled.meter().ran(start, scheduled.task().reporter().work());
         }

@@ -124,6 +124,7 @@ final class StoreAssembly {
                 store.definition().changelog(),
                 serdeTopic(store.definition(), options.context()),
                 store.storage().store(store.name()),
+                store.bytes(),
                 forQueries));
     }
 

@@ -22,6 +22,7 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.Catchup;
+import io.streamwright.store.view.CommitInFlight;
 import io.streamwright.store.view.PendingWrites;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
@@ -590,6 +591,24 @@ public final class TaskStores implements AutoCloseable {
     }
 
     /**
+     * Shows the sealed transaction to queries, before its commit is requested. The caller must give the outcome to the result.
+     *
+     * @param consumed the input offsets that it commits
+     */
+    public CommitInFlight committing(Map<TopicPartition, Long> consumed) {
+        Map<String, SealedWrites> writes = new HashMap<>();
+        stores.forEach((name, store) -> {
+            Overlay overlay = store.bytes().committing();
+            if (overlay != null && !overlay.isEmpty()) {
+                writes.put(name, new SealedWrites(overlay));
+            }
+        });
+        var commit = new CommitInFlight(writes, Map.copyOf(consumed));
+        view.committing(commit);
+        return commit;
+    }
+
+    /**
      * Applies the writes of the transaction that has just committed and advances the stores' changelog offsets,
      * atomically across the task's persistent stores.
      *
@@ -668,7 +687,7 @@ public final class TaskStores implements AutoCloseable {
     public void rollback() {
         owner.check();
         stores.values().forEach(store -> store.bytes().rollback());
-        view.pending().ifPresent(PendingWrites::discarded);
+        view.rolledBack();
         sealed = false;
     }
 

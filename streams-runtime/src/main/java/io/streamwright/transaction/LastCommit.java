@@ -2,8 +2,11 @@ package io.streamwright.transaction;
 
 import com.google.common.collect.Maps;
 import io.streamwright.store.TaskStores;
+import io.streamwright.store.view.CommitInFlight;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,17 @@ final class LastCommit {
     void seal(Map<TopicPartition, OffsetAndMetadata> next) {
         stores.seal();
         undecided = next;
+    }
+
+    /** Requests the commit, and lets queries see the sealed writes as soon as it has succeeded. */
+    <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
+        if (undecided == null) {
+            return request.get();
+        }
+        CommitInFlight commit = stores.committing(positions(undecided));
+        CompletableFuture<T> outcome = request.get();
+        var unused = outcome.whenComplete((result, error) -> commit.decide(error == null));
+        return outcome;
     }
 
     /** Returns whether the committing transaction has input offsets, and they are the committed ones. */

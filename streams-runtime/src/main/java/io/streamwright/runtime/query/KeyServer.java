@@ -71,6 +71,7 @@ final class KeyServer {
     private static KeyResponse read(TaskView view, KeyRequest request, boolean stale) {
         Function<StateStore, List<KeyEntry>> read =
                 store -> request.read().from(((TypedStore<?, ?>) store).serialized());
-        return KeyResponse.served(view.ask(request.store(), stale, read).value());
+        return KeyResponse.served(
+                view.askCommitted(request.store(), stale, read).value());
     }
 }

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingWrites {
     private static final int SLOTS = 4096;
-    private static final long MAX_WAIT_MS = 3_000;
 
     /** How long no query waits after one has waited in vain, as in an outage, or if the task waits for the query. */
     private static final long PAUSE_MS = 30_000;
@@ -93,7 +92,7 @@ public final class PendingWrites {
         }
         try {
             while (decided < transaction) {
-                long leftMs = nowMs + MAX_WAIT_MS - clock.monotonicMs();
+                long leftMs = nowMs + CommitInFlight.MAX_WAIT_MS - clock.monotonicMs();
                 if (leftMs <= 0) {
                     pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
                     break;

@@ -37,6 +37,8 @@ final class StoreView implements StoreBytes, AutoCloseable {
 
     private @Nullable PendingWrites pending;
     private long lastWriter;
+    private CommitInFlight.@Nullable Writes undecided;
+    private boolean hasTouchedUndecided;
 
     /**
      * Creates a view.
@@ -68,6 +70,16 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return lastWriter;
     }
 
+    /** Makes the following reads count for {@link #hasTouchedUndecided}. */
+    synchronized void watch(CommitInFlight.Writes writes) {
+        undecided = writes;
+    }
+
+    /** Returns whether an entry was read that the commit in flight changes. */
+    synchronized boolean hasTouchedUndecided() {
+        return hasTouchedUndecided;
+    }
+
     /** Begins a read of one key, or of any number if it is null. */
     private void beginRead(@Nullable Bytes key) {
         requireUsable();
@@ -79,12 +91,14 @@ final class StoreView implements StoreBytes, AutoCloseable {
     @Override
     public synchronized byte @Nullable [] get(Bytes key) {
         beginRead(key);
+        hasTouchedUndecided |= undecided != null && undecided.touch(key);
         return snapshot.get(key);
     }
 
     @Override
     public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
         beginRead(null);
+        hasTouchedUndecided |= undecided != null && undecided.touch(range);
         ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), IteratorCallSite.find());
         iterators.add(iterator);
         return iterator;
@@ -93,6 +107,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     @Override
     public synchronized long approximateEntries() {
         beginRead(null);
+        hasTouchedUndecided |= undecided != null && undecided.touch(KeyRange.ALL);
         return snapshot.approximateEntries();
     }
 

@@ -3,19 +3,21 @@ package io.streamwright.store.view;
 import io.streamwright.errors.StateStoreMigratedException;
 import io.streamwright.errors.StateStoreRestoringException;
 import io.streamwright.errors.StreamsRebalancingException;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.CommittedSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -23,12 +25,16 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes the committed content of one task's stores to queries.
+ * Exposes one task's stores to queries: their committed content, with a {@link CommitInFlight} that has succeeded. Only code that the task
+ * itself is running can see uncommitted writes. Code that any task is running waits for no commit.
  *
  * <p>Thread-safe. The worker takes the write lock once per commit, never per record. A query takes a snapshot under the
  * read lock and reads it without the lock, so the result and its offsets reflect the same commit.
  */
 public final class TaskView {
+    /** The view of the task that a thread is running. */
+    private static final ThreadLocal<@Nullable TaskView> RUNNING = new ThreadLocal<>();
+
     private final TaskId task;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<String, ViewedStore> stores = new ConcurrentHashMap<>();
@@ -37,6 +43,10 @@ public final class TaskView {
     private final Set<FollowedStore> followed = ConcurrentHashMap.newKeySet();
     // Set before the view is available to queries.
     private Optional<PendingWrites> pending = Optional.empty();
+    private boolean showsOwnWrites;
+
+    // Volatile: set by the worker without the lock. It is cleared under the lock when its writes are applied.
+    private volatile @Nullable CommitInFlight inFlight;
     // Guarded by the lock, all three.
     private Status status = Status.OPENING;
     private Map<TopicPartition, Long> consumed = Map.of();
@@ -78,6 +88,33 @@ public final class TaskView {
         pending = Optional.of(writes);
     }
 
+    /** Lets the task's own code see uncommitted writes. Must be called before the view is available to queries. */
+    public void showOwnWrites() {
+        showsOwnWrites = true;
+    }
+
+    /** Makes a call to the task, during which this thread's queries come from the task's own code. */
+    public boolean runAsTask(BooleanSupplier call) {
+        TaskView outer = RUNNING.get();
+        RUNNING.set(this);
+        try {
+            return call.getAsBoolean();
+        } finally {
+            RUNNING.set(outer);
+        }
+    }
+
+    /** Shows a commit before its request is sent. It replaces an earlier attempt. */
+    public void committing(CommitInFlight commit) {
+        inFlight = commit;
+    }
+
+    /** Notes that the uncommitted writes are gone. */
+    public void rolledBack() {
+        inFlight = null;
+        pending.ifPresent(PendingWrites::discarded);
+    }
+
     /** Records a write of the open transaction. */
     public void written(String store, Bytes key) {
         if (pending.isPresent()) {
@@ -114,6 +151,7 @@ public final class TaskView {
         write(() -> {
             change.run();
             consumed = next;
+            inFlight = null;
         });
         pending.ifPresent(PendingWrites::committed);
     }
@@ -242,8 +280,8 @@ public final class TaskView {
     }
 
     /**
-     * Runs a query on a committed snapshot of a store. If it has read entries with {@link #pending} writes, it runs once
-     * more when those are decided.
+     * Runs a query on a committed snapshot of a store. If it has read entries with {@link #pending} writes, or with those of
+     * the commit in flight, it runs once more when they are committed.
      *
      * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
      * @param query the query. Its store argument is valid only during the call; iterators that it returns keep the
@@ -254,11 +292,26 @@ public final class TaskView {
      */
     public <R extends @Nullable Object> PositionedResult<R> ask(
             String store, boolean stale, Function<? super StateStore, R> query) {
-        return this.<R>read(
-                store,
-                stale,
-                bytes -> query.apply(
-                        Objects.requireNonNull(stores.get(store)).typed().apply(bytes)));
+        return this.<R>read(store, stale, typed(store, query));
+    }
+
+    /** Like {@link #ask}, but hides uncommitted writes also from the task's own code. */
+    public <R extends @Nullable Object> PositionedResult<R> askCommitted(
+            String store, boolean stale, Function<? super StateStore, R> query) {
+        return this.<R>readCommitted(named(store), stale, typed(store, query));
+    }
+
+    private <R extends @Nullable Object> Function<StoreBytes, R> typed(
+            String store, Function<? super StateStore, R> query) {
+        return bytes -> query.apply(named(store).typed().apply(bytes));
+    }
+
+    private ViewedStore named(String store) {
+        ViewedStore found = stores.get(store);
+        if (found == null) {
+            throw new IllegalArgumentException("task " + task + " has no store " + store);
+        }
+        return found;
     }
 
     /**
@@ -269,23 +322,40 @@ public final class TaskView {
      *     {@link #ask}
      */
     <R extends @Nullable Object> PositionedResult<R> read(String store, boolean stale, Function<StoreBytes, R> query) {
-        ViewedStore asked = stores.get(store);
-        if (asked == null) {
-            throw new IllegalArgumentException("task " + task + " has no store " + store);
-        }
-        if (pending.isEmpty()) {
-            return TaskView.<R>run(take(asked, stale), query);
-        }
-        PendingWrites writes = pending.get();
-        long visible = writes.lastDecided();
-        StoreView first = take(asked, stale);
-        first.watch(writes);
-        PositionedResult<R> result = TaskView.<R>run(first, query);
-        if (first.lastWriter() <= visible || !writes.await(first.lastWriter())) {
+        return showsOwnWrites && RUNNING.get() == this
+                ? this.<R>readOwnWrites(named(store), stale, query)
+                : this.<R>readCommitted(named(store), stale, query);
+    }
+
+    private <R extends @Nullable Object> PositionedResult<R> readCommitted(
+            ViewedStore asked, boolean stale, Function<StoreBytes, R> query) {
+        long untilMs = Clock.system().monotonicMs() + CommitInFlight.MAX_WAIT_MS;
+        long visible = pending.map(PendingWrites::lastDecided).orElse(0L);
+        Taken first = take(asked, stale);
+        pending.ifPresent(first.view()::watch);
+        PositionedResult<R> result = TaskView.<R>run(first.view(), query);
+        if (RUNNING.get() != null || !(awaitPending(first.view(), visible) || first.awaitCommit(untilMs))) {
             return result;
         }
-        first.abandon();
-        return TaskView.<R>run(take(asked, stale), query);
+        first.view().abandon();
+        return TaskView.<R>run(take(asked, stale).view(), query);
+    }
+
+    private <R extends @Nullable Object> PositionedResult<R> readOwnWrites(
+            ViewedStore store, boolean stale, Function<StoreBytes, R> query) {
+        lock.readLock().lock();
+        try {
+            requireReadable(store, stale);
+        } finally {
+            lock.readLock().unlock();
+        }
+        return new PositionedResult<>(query.apply(new OwnWrites(store.name(), store.transactional())), consumed());
+    }
+
+    private boolean awaitPending(StoreView read, long visible) {
+        return pending.isPresent()
+                && read.lastWriter() > visible
+                && pending.get().await(read.lastWriter());
     }
 
     private static <R extends @Nullable Object> PositionedResult<R> run(
@@ -302,15 +372,33 @@ public final class TaskView {
         }
     }
 
-    private StoreView take(ViewedStore store, boolean stale) {
+    private Taken take(ViewedStore store, boolean stale) {
         lock.readLock().lock();
         try {
             requireReadable(store, stale);
-            StoreView view = new StoreView(task, store.name(), store.committed().snapshot(), consumed, views::remove);
+            CommittedSnapshot entries = store.committed().snapshot();
+            Optional<CommitInFlight> commit = Optional.ofNullable(inFlight);
+            Optional<CommitInFlight.Writes> writes = commit.flatMap(sent -> sent.writesTo(store.name()));
+            StoreView view;
+            if (commit.isPresent() && commit.get().hasSucceeded()) {
+                CommittedSnapshot after = writes.map(own -> own.after(entries)).orElse(entries);
+                view = new StoreView(task, store.name(), after, commit.get().consumed(), views::remove);
+            } else {
+                view = new StoreView(task, store.name(), entries, consumed, views::remove);
+                writes.ifPresent(view::watch);
+            }
             views.add(view);
-            return view;
+            return new Taken(view, commit);
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /** A snapshot, with the commit that was in flight when it was taken. */
+    private record Taken(StoreView view, Optional<CommitInFlight> commit) {
+        /** Returns whether the query has read entries that the commit has changed since. */
+        boolean awaitCommit(long untilMs) {
+            return view.hasTouchedUndecided() && commit.orElseThrow().awaitSuccess(untilMs);
         }
     }
 

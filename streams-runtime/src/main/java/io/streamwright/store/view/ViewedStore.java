@@ -11,6 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param changelog the partition that the store is restored from; empty if logging is disabled
  * @param serdeTopic the topic name that the serdes get
+ * @param transactional the entries with the uncommitted writes; confined to the task's thread
  * @param typed wraps serialized entries in the store's type and serdes; called by any thread
  */
 public record ViewedStore(
@@ -18,4 +19,5 @@ public record ViewedStore(
         Optional<TopicPartition> changelog,
         String serdeTopic,
         CommittedStore committed,
+        StoreBytes transactional,
         Function<StoreBytes, StateStore> typed) {}

@@ -1,0 +1,94 @@
+package io.streamwright.store;
+
+import com.google.common.base.Suppliers;
+import io.streamwright.store.Overlay.Change;
+import io.streamwright.store.committed.BytesIterator;
+import io.streamwright.store.committed.CommittedSnapshot;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.view.CommitInFlight;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows a sealed overlay to queries. They get copies of its arrays.
+ *
+ * <p>Thread-safe: nothing writes to the overlay any more. Its own index of keys belongs to the task's thread, so the first scan sorts another.
+ */
+final class SealedWrites implements CommitInFlight.Writes {
+    private final Overlay overlay;
+    private final Supplier<NavigableMap<Bytes, Overlay.Write>> sorted = Suppliers.memoize(this::sort);
+
+    SealedWrites(Overlay overlay) {
+        this.overlay = overlay;
+    }
+
+    private NavigableMap<Bytes, Overlay.Write> sort() {
+        NavigableMap<Bytes, Overlay.Write> byKey = new TreeMap<>();
+        overlay.forEachWrite(write -> byKey.put(Bytes.wrap(write.key()), write));
+        return byKey;
+    }
+
+    @Override
+    public boolean touch(Bytes key) {
+        return overlay.find(key) != null;
+    }
+
+    @Override
+    public boolean touch(KeyRange range) {
+        return range.equals(KeyRange.ALL)
+                ? !overlay.isEmpty()
+                : !range.of(sorted.get()).isEmpty();
+    }
+
+    @Override
+    public CommittedSnapshot after(CommittedSnapshot committed) {
+        return new After(committed);
+    }
+
+    private static byte @Nullable [] valueOf(Overlay.Write write) {
+        byte[] value = write.value();
+        return value == null ? null : value.clone();
+    }
+
+    private final class After implements CommittedSnapshot {
+        private final CommittedSnapshot before;
+
+        After(CommittedSnapshot before) {
+            this.before = before;
+        }
+
+        @Override
+        public byte @Nullable [] get(Bytes key) {
+            Overlay.Write write = overlay.find(key);
+            return write == null ? before.get(key) : valueOf(write);
+        }
+
+        @Override
+        public BytesIterator iterate(KeyRange range, boolean forward) {
+            NavigableMap<Bytes, Overlay.Write> inRange = range.of(sorted.get());
+            List<Change> changes = (forward ? inRange : inRange.descendingMap())
+                    .values().stream()
+                            .map(write -> new Change(Bytes.wrap(write.key().clone()), valueOf(write)))
+                            .toList();
+            return new MergedIterator(changes, before.iterate(range, forward), forward, closed -> {});
+        }
+
+        @Override
+        public long approximateEntries() {
+            long added = sorted.get().entrySet().stream()
+                    .mapToLong(write ->
+                            (write.getValue().value() == null ? 0 : 1) - (before.get(write.getKey()) == null ? 0 : 1))
+                    .sum();
+            return Math.max(0, before.approximateEntries() + added);
+        }
+
+        @Override
+        public void close() {
+            before.close();
+        }
+    }
+}
