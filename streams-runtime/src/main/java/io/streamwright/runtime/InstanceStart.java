@@ -96,6 +96,7 @@ final class InstanceStart {
         LocalMember member = createMember(verified);
         RebalanceParticipant participant = member.createParticipant();
 
+        topics.requireTopicsOfSettings(verified.isShadow());
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
         deleteReplacedState();

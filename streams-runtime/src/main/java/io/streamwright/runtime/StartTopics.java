@@ -12,9 +12,11 @@ import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.ExpiringRecords;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
@@ -33,6 +35,7 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -187,11 +190,26 @@ final class StartTopics {
         setup.lookUpOutputs(fixedOutputs(isShadow));
     }
 
+    /** Checks the topics for dead letters and late records, which the first such record would otherwise find missing. */
+    void requireTopicsOfSettings(boolean isShadow) {
+        for (String setting : List.of(
+                StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, StreamsConfig.LATE_RECORDS_TOPIC_CONFIG)) {
+            String topic = config.getString(setting);
+            // A shadow creates its copies of them.
+            if (topic != null && !isShadow && steps.call("look up topic " + topic, () -> setup.isMissing(topic))) {
+                services.settings()
+                        .strictness()
+                        .reject(
+                                new StreamsException(
+                                        "topic " + topic + " of " + setting
+                                                + " does not exist: create it, or remove that setting. Applications create only their internal topics"));
+            }
+        }
+    }
+
     private Set<String> fixedOutputs(boolean isShadow) {
         Set<String> outputs = new HashSet<>(ShadowTopics.writtenFor(services.topology(), config));
-        Optional.ofNullable(config.deadLetterQueueTopic())
-                .map(topic -> ShadowTopics.writtenFor(topic, config))
-                .ifPresent(outputs::add);
+        outputs.addAll(RecordedTopics.outputsIn(config));
         return isShadow
                 ? outputs
                 : outputs.stream()

@@ -136,6 +136,11 @@ public final class TopicSetup implements TopicCatalog {
         }
     }
 
+    /** Returns whether an output topic does not exist, and would not be created here. */
+    public boolean isMissing(String topic) {
+        return !autoCreate && partitionCount(topic).isEmpty();
+    }
+
     /**
      * Returns one task's lookup of output topics, which yields a live view of a topic's partition count. It creates a
      * missing topic if that is allowed, and otherwise throws {@link UnknownTopicOrPartitionException}.
