@@ -11,6 +11,7 @@ import io.streamwright.control.Origin;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -101,6 +102,12 @@ public final class DeadLetter {
     public long sourceOffset() {
         return held().map(HeldRecord::offset)
                 .orElse(Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.OFFSET)), -1L));
+    }
+
+    /** Returns when the record failed. The dead letters of Kafka Streams and of earlier releases have only their own timestamp. */
+    public Instant failureTime() {
+        return Instant.ofEpochMilli(
+                Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.TIME)), record.timestamp()));
     }
 
     /** Returns the class of the exception, a colon and its message. */

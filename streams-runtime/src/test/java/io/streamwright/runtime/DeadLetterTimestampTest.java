@@ -9,6 +9,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.replay.DeadLetterQueue;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -36,11 +37,13 @@ final class DeadLetterTimestampTest extends RestoreFixture {
         harness.log().topics().create(new TopicSpec(dead, 1, Map.of(setting, value)));
         long soldMs = System.currentTimeMillis() - Duration.ofDays(3).toMillis();
         harness.write(input, List.of(new ProducerRecord<>(input, 0, soldMs, "ann", "sale")));
+        Instant before = Instant.ofEpochMilli(System.currentTimeMillis());
         process(false);
         DeadLetterQueue queue = DeadLetterQueue.of(settings("disk", skipping));
 
         assertThat(harness.read(dead)).hasSize(2);
-        assertThat(queue.replay(any -> true)).isEqualTo(1);
+        assertThat(queue.replay(deadLetter -> !deadLetter.failureTime().isBefore(before)))
+                .isEqualTo(1);
         process(true);
 
         assertThat(harness.read(output)).containsExactly("ann=sale@" + soldMs);

@@ -140,10 +140,10 @@ final class DeadLettersCommand {
                 names = "--since",
                 paramLabel = "TIME",
                 description =
-                        "Only records with a timestamp from this time on, such as 2026-05-31T18:30:00 (default zone: UTC).")
+                        "Only records that failed at this time or later, such as 2026-05-31T18:30:00 (default zone: UTC).")
         Optional<String> since = Optional.empty();
 
-        @Option(names = "--before", paramLabel = "TIME", description = "Only records with an earlier timestamp.")
+        @Option(names = "--before", paramLabel = "TIME", description = "Only records that failed earlier.")
         Optional<String> before = Optional.empty();
 
         DeadLetterQueue queue() {
@@ -162,8 +162,8 @@ final class DeadLettersCommand {
                     && operator.map(deadLetter.operator()::equals).orElse(true)
                     && (sourceTopic.isEmpty()
                             || sourceTopic.equals(deadLetter.source().map(TopicPartition::topic)))
-                    && deadLetter.record().timestamp() >= startMs
-                    && deadLetter.record().timestamp() < endMs;
+                    && deadLetter.failureTime().toEpochMilli() >= startMs
+                    && deadLetter.failureTime().toEpochMilli() < endMs;
         }
     }
 }

@@ -44,6 +44,9 @@ public final class DeadLetterHeaders {
     /** The failed record's timestamp, since the dead letter topic may replace or reject it; absent in earlier releases. */
     public static final String TIMESTAMP = OWN + "timestamp";
 
+    /** The wall-clock time of the failure; absent in earlier releases. */
+    public static final String TIME = OWN + "time";
+
     public static final String OPERATOR = OWN + "operator";
     public static final String FAILED = OWN + "failed";
     public static final String EFFECTS = OWN + "effects";

@@ -216,6 +216,7 @@ public final class DeadLetterOutput {
                         .equals(applicationId);
         if (isBuiltIn) {
             add(headers, DeadLetterHeaders.TIMESTAMP, inherited);
+            add(headers, DeadLetterHeaders.TIME, clock.nowMs());
         }
         var whole = new LogRecord(-1, timestamp, deadLetter.key(), deadLetter.value(), headers.toArray());
         if (!isBuiltIn) {
