@@ -2,6 +2,7 @@ package io.streamwright;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -40,7 +41,16 @@ final class SettingNames {
      * such as {@code consumer.}.
      */
     static boolean isCustom(String name) {
-        return !isDefined(name) && CLIENT_PREFIXES.stream().noneMatch(name::startsWith);
+        return !isDefined(name) && clientPrefixOf(name).isEmpty();
+    }
+
+    /** Returns the setting's prefix, such as {@code consumer.}; empty if it has none of a client. */
+    static String clientPrefixOf(String name) {
+        return CLIENT_PREFIXES.stream().filter(name::startsWith).findAny().orElse("");
+    }
+
+    static Stream<String> ofClients() {
+        return Stream.of(ADMIN, CONSUMER, PRODUCER).flatMap(Set::stream);
     }
 
     private static boolean isClientSetting(String name) {

@@ -855,7 +855,9 @@ public class StreamsConfig extends AbstractConfig {
      */
     protected StreamsConfig(Map<?, ?> props, boolean doLog) {
         this(RawSettings.of(props), doLog, Set.of());
-        new UnknownSettings(StreamsConfigDef.names()).describe(originals()).ifPresent(log::warn);
+        var unknown = new UnknownSettings(StreamsConfigDef.names());
+        unknown.describe(originals()).ifPresent(log::info);
+        unknown.misspellings(originals()).forEach(log::warn);
         new IgnoredSettings().warnings(originals()).forEach(log::warn);
         if (AT_LEAST_ONCE.equals(getString(PROCESSING_GUARANTEE_CONFIG)) && GUARANTEE_LOGGED.add(applicationId())) {
             log.warn(

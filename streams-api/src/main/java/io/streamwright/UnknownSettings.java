@@ -1,15 +1,19 @@
 package io.streamwright;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Finds unknown settings, usually misspellings. Kafka client settings, prefixed or not, count as known. */
+/** Finds unknown settings, usually misspellings. */
 final class UnknownSettings {
+    private static final int MAX_TYPOS = 2;
+    private static final int LETTERS_PER_TYPO = 6;
 
     private final Set<String> known;
 
@@ -18,7 +22,7 @@ final class UnknownSettings {
     }
 
     /**
-     * Returns a one-line warning that lists the unknown names in {@code settings}, with spelling
+     * Returns a line that lists the unknown names in {@code settings}, with spelling
      * suggestions; empty if there are none.
      */
     Optional<String> describe(Map<String, ?> settings) {
@@ -28,6 +32,35 @@ final class UnknownSettings {
                 ? Optional.empty()
                 : Optional.of("settings that only user code and client plugins can read: "
                         + unknown.stream().map(this::withHint).collect(Collectors.joining(", ")));
+    }
+
+    /**
+     * Returns a warning for each unknown setting that is nearly a known one, also behind a client's prefix. Any other is probably meant for
+     * user code, as {@code schema.registry.url} is.
+     */
+    List<String> misspellings(Map<String, ?> settings) {
+        return new TreeSet<>(settings.keySet())
+                .stream()
+                        .filter(name ->
+                                !SettingNames.isDefined(name) && !name.equals(StreamsConfig.UPGRADE_FROM_CONFIG))
+                        .flatMap(name -> meant(name)
+                                .map(nearest -> "setting " + name
+                                        + " is unknown, so only user code and client plugins can read it. Did you mean "
+                                        + nearest + "?")
+                                .stream())
+                        .toList();
+    }
+
+    private Optional<String> meant(String name) {
+        String prefix = SettingNames.clientPrefixOf(name);
+        String bare = name.substring(prefix.length());
+        int farthest = Math.min(MAX_TYPOS, bare.length() / LETTERS_PER_TYPO);
+        return Stream.concat(prefix.isEmpty() ? known.stream() : Stream.empty(), SettingNames.ofClients())
+                .filter(other ->
+                        Math.abs(other.length() - bare.length()) <= farthest && distance(bare, other) <= farthest)
+                .min(Comparator.<String>comparingInt(other -> distance(bare, other))
+                        .thenComparing(other -> other))
+                .map(nearest -> prefix + nearest);
     }
 
     private static boolean isRead(String name) {

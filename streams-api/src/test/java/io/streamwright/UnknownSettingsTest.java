@@ -46,6 +46,39 @@ final class UnknownSettingsTest {
                 .hasValueSatisfying(line -> assertThat(line).endsWith(name + " (did you mean " + nearest + "?)"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "consumer.auto.offset.rest, consumer.auto.offset.reset",
+        "main.consumer.max.poll.record, main.consumer.max.poll.records",
+        "producer.lingerms, producer.linger.ms",
+        "auto.offset.rest, auto.offset.reset",
+        "SASL_JAAS_CONFIG, sasl.jaas.config",
+        "commit.intervall.ms, commit.interval.ms",
+    })
+    void nameIsNearlyAKnownOne_getsAWarning(String name, String nearest) {
+        assertThat(unknown.misspellings(Map.of(name, "1")))
+                .singleElement()
+                .asString()
+                .startsWith("setting " + name + " is unknown")
+                .endsWith("Did you mean " + nearest + "?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "schema.registry.url",
+                "producer.schema.registry.url",
+                "specific.avro.reader",
+                "basic.auth.user.info",
+                "schema.registry.ssl.truststore.location",
+                "spring.json.trusted.packages",
+                "tasks",
+                "consumer.auto.offset.reset"
+            })
+    void nameIsKnownOrOfAPlugin_getsNoWarning(String name) {
+        assertThat(unknown.misspellings(Map.of(name, "1"))).isEmpty();
+    }
+
     @Test
     void customSettings_areNamedWithoutHint() {
         assertThat(unknown.describe(Map.of("warehouse.url", "x")))

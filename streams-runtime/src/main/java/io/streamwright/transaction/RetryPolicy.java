@@ -22,6 +22,9 @@ public final class RetryPolicy {
     /** A record that fails again is fetched within this time after the backoff. Until then, a poll without an error proves nothing. */
     public static final long REFETCH_MS = 10_000;
 
+    /** For so long, the retries of a blocking call are normal: instances that start together fence each other, and new topics lack leaders. */
+    private static final long QUIET_MS = 10_000;
+
     private static final long NOT_RETRYING = Long.MIN_VALUE;
 
     private final ErrorRules rules;
@@ -50,7 +53,8 @@ public final class RetryPolicy {
      * @param isWanted returns false to stop the retries
      */
     public static <T> T call(ErrorRules rules, Clock clock, BooleanSupplier isWanted, String action, Supplier<T> call) {
-        var policy = new RetryPolicy(rules, 0, clock.monotonicMs());
+        long startMs = clock.monotonicMs();
+        var policy = new RetryPolicy(rules, 0, startMs);
         while (true) {
             try {
                 T result = call.get();
@@ -61,7 +65,11 @@ public final class RetryPolicy {
                 if (backoffMs.isEmpty() || !isWanted.getAsBoolean()) {
                     throw error;
                 }
-                LOG.warn("cannot {} yet, attempt={}: {}", action, policy.failures, error.toString());
+                if (clock.monotonicMs() - startMs < QUIET_MS) {
+                    LOG.info("cannot {} yet, attempt={}: {}", action, policy.failures, error.toString());
+                } else {
+                    LOG.warn("cannot {} yet, attempt={}: {}", action, policy.failures, error.toString());
+                }
                 clock.sleep(backoffMs.getAsLong());
             }
         }
