@@ -118,6 +118,15 @@ final class Browser implements AutoCloseable {
         return Boolean.TRUE.equals(driver.executeScript(script));
     }
 
+    /** Returns whether the shown elements have room for their content, without an ellipsis or a horizontal scroll bar. */
+    boolean fitsWidth(String selector) {
+        String script = """
+                const shown = [...document.querySelectorAll(arguments[0])].filter(node => node.offsetWidth > 0);
+                return shown.length > 0 && shown.every(node => node.scrollWidth <= node.clientWidth);
+                """;
+        return Boolean.TRUE.equals(driver.executeScript(script, selector));
+    }
+
     /** Runs a check while the page gets no data. */
     void withoutData(Runnable check) {
         driver.executeCdpCommand("Network.enable", Map.of());

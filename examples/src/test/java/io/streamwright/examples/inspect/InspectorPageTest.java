@@ -9,6 +9,7 @@ import io.streamwright.Topology;
 import io.streamwright.examples.Terminal;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
@@ -161,6 +162,47 @@ final class InspectorPageTest {
                 assertThat(browser.texts(".operator")).hasSizeGreaterThanOrEqualTo(16);
                 assertThat(browser.smallestTextPx("#graph")).isGreaterThanOrEqualTo(MIN_TEXT_PX);
             }
+        }
+    }
+
+    @Test
+    void fiftyOperators_showFiguresAndDistinctTopics_andTheirTableFits() throws IOException, InterruptedException {
+        StreamsBuilder builder = new StreamsBuilder();
+        KStream<String, String> orders = builder.<String, String>stream("in")
+                .filter((key, value) -> !key.isEmpty())
+                .mapValues(value -> value.strip());
+        for (String group : List.of("customer", "product", "region")) {
+            orders.peek((key, value) -> {})
+                    .filterNot((key, value) -> value.isEmpty())
+                    .mapValues(value -> value.trim())
+                    .groupBy((key, value) -> value, Grouped.as("by-" + group))
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofDays(365)))
+                    .reduce((old, value) -> value, Materialized.as("latest-order-of-each-" + group))
+                    .toStream((window, value) -> window.key())
+                    .filter((key, value) -> !key.isEmpty())
+                    .mapValues(value -> value.strip())
+                    .peek((key, value) -> {})
+                    .flatMapValues(value -> List.of(value))
+                    .to("out");
+        }
+        try (SampleApp shop = new SampleApp(builder.build(), "memory:fifty", 1, directory, Map.of())) {
+            shop.write(Map.of("a", "1", "b", "2", "c", "3"));
+            shop.awaitCaughtUp();
+            browser.open(shop.url());
+
+            eventually(() -> assertThat(browser.texts(".operator"))
+                    .hasSizeGreaterThanOrEqualTo(48)
+                    .allMatch(text -> text.matches("(?s)(.*\\s)?3( →.*)?")));
+            browser.screenshot("fifty");
+            assertThat(browser.showsWholeGraph()).isTrue();
+            assertThat(browser.texts(".topic.internal"))
+                    .containsExactlyInAnyOrder("by-customer", "by-product", "by-region");
+            assertThat(browser.fitsWidth(".topic > .brief")).isTrue();
+
+            showView("operators");
+            eventually(() -> assertThat(browser.texts("#operators tbody tr")).hasSizeGreaterThanOrEqualTo(48));
+            browser.screenshot("fifty-operators");
+            assertThat(browser.fitsWidth("main, #operators")).isTrue();
         }
     }
 

@@ -53,9 +53,8 @@ final class GraphLayout {
         return layout;
     }
 
-    /** Returns a left-to-right layout. */
-    static GraphLayout ofSubTopologies() {
-        return new GraphLayout(Direction.RIGHT, 36, 24, new ElkPadding(20));
+    static GraphLayout ofSubTopologies(Direction direction) {
+        return new GraphLayout(direction, 36, 24, new ElkPadding(20));
     }
 
     void addBox(String id, double width, double height) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.eclipse.elk.core.options.Direction;
 
 /**
  * A topology, laid out on two levels: topics and sub-topologies from left to right, and the operators within each
@@ -31,9 +32,26 @@ record TopologyView(Bounds bounds, List<Topic> topics, List<SubTopology> subTopo
     private static final int OPERATOR_HEIGHT = 84;
     private static final int ROW_HEIGHT = 18;
 
+    // The room for the graph on a screen of 1440 by 900.
+    private static final double ROOM_WIDTH = 1_090;
+    private static final double ROOM_HEIGHT = 600;
+
+    /** How much larger a graph must be drawn from top to bottom, to give up the usual direction. */
+    private static final double MIN_GAIN = 1.2;
+
     static TopologyView of(Topology topology, StreamsConfig config) {
         Diagram diagram = Diagram.of(topology.blueprint());
-        GraphLayout layout = GraphLayout.ofSubTopologies();
+        TopologyView across = of(diagram, config, Direction.RIGHT);
+        TopologyView down = of(diagram, config, Direction.DOWN);
+        return down.fittingScale() > MIN_GAIN * across.fittingScale() ? down : across;
+    }
+
+    private double fittingScale() {
+        return Math.min(1, Math.min(ROOM_WIDTH / bounds.width(), ROOM_HEIGHT / bounds.height()));
+    }
+
+    private static TopologyView of(Diagram diagram, StreamsConfig config, Direction direction) {
+        GraphLayout layout = GraphLayout.ofSubTopologies(direction);
         Map<Box, String> outerIds = new HashMap<>();
         for (Box topic : diagram.topics()) {
             layout.addBox(topic.id(), TOPIC_WIDTH, TOPIC_HEIGHT);
@@ -56,7 +74,8 @@ record TopologyView(Bounds bounds, List<Topic> topics, List<SubTopology> subTopo
         }
         Bounds bounds = layout.arrange();
         List<Topic> topics = diagram.topics().stream()
-                .map(topic -> new Topic(topic.id(), topic.kind(), fullName(topic, config), layout.bounds(topic.id())))
+                .map(topic -> new Topic(
+                        topic.id(), topic.kind(), fullName(topic, config), topic.name(), layout.bounds(topic.id())))
                 .toList();
         List<SubTopology> parts = diagram.groups().stream()
                 .map(group -> subTopology(
@@ -125,7 +144,8 @@ record TopologyView(Bounds bounds, List<Topic> topics, List<SubTopology> subTopo
         return new TopicRef(topic.name(), topic.kind() == Kind.INTERNAL_TOPIC).resolve(config.applicationId());
     }
 
-    record Topic(String id, Kind kind, String name, Bounds bounds) {}
+    /** The declared name of an internal topic lacks the application id. */
+    record Topic(String id, Kind kind, String name, String declaredName, Bounds bounds) {}
 
     /**
      * A sub-topology. The positions of its operators and edges are relative to its own.

@@ -71,14 +71,15 @@ export class Graph {
       element('span', {class: 'total muted'}),
       element('span', {class: 'brief title'}, name),
       element('span', {class: 'brief'}, element('span', {class: 'rate'}), ' ', element('span', {class: 'busy muted'})),
-      element('span', {class: 'brief total muted'}));
+      element('span', {class: 'brief total muted'}),
+      element('span', {class: 'brief least'}));
   }
 
   #topic(topic) {
     return this.#box(topic, topic.kind === 'INTERNAL_TOPIC' ? 'topic internal' : 'topic',
       muted(TOPIC_KINDS[topic.kind]),
       element('span', {class: 'name'}, topic.name),
-      element('span', {class: 'brief'}, topic.name));
+      element('span', {class: 'brief'}, briefNameOf(topic)));
   }
 
   #box(item, style, ...content) {
@@ -96,12 +97,20 @@ function captionOf({name, call, kind}) {
   return generated && method ? [method, generated[1] + generated[2]] : [name, method ?? format.words(kind)];
 }
 
+/** Leaves out what all internal topics have in common, and shortens a generated name as `captionOf` does. */
+function briefNameOf({kind, declaredName}) {
+  return kind === 'INTERNAL_TOPIC'
+    ? declaredName.replace(/-(repartition|topic)$/, '').replace(/^K(?:STREAM|TABLE)-(.*-)0+(\d+)/, '$1$2')
+    : declaredName;
+}
+
 function showCounts(box, {records, forwarded, rate, busy, dropped}) {
   const show = (selector, text) => box.querySelectorAll(selector).forEach(label => setText(label, text));
   show('.rate', format.rate(rate));
   show('.busy', busy == null ? '' : `${format.percent(busy)} busy`);
   show('.total:not(.brief)', records == null ? '' : `${format.whole(records)} in, ${format.whole(forwarded)} out`);
   show('.total.brief', records == null ? '' : `${format.compact(records)} → ${format.compact(forwarded)}`);
+  show('.least', rate > 0 ? format.rate(rate) : records == null ? '' : format.compact(records));
   setText(box.querySelector('.drops'), dropped > 0 ? `${format.compact(dropped)} dropped` : '');
   box.classList.toggle('flowing', rate > 0);
   box.classList.toggle('dropping', dropped > 0);

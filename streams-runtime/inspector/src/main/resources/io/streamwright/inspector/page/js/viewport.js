@@ -4,10 +4,12 @@ const MAX_SCALE = 1.5;
 const MIN_SCALE = 0.05;
 /** Below this scale the details of a box, set in 12 px, would be smaller than 11 px. */
 const DETAIL_SCALE = 0.92;
-/** Below this scale the same holds for the brief captions of graph.css, so a box shows only its name. */
+/** Below this scale the same holds for the brief captions of graph.css, so a box shows only its name and one figure. */
 const BRIEF_SCALE = 0.44;
-/** Below this scale not even a name fits. */
-const NAME_SCALE = 0.22;
+/** Below this scale two lines do not fit. */
+const NAME_SCALE = 0.24;
+/** Below this scale not even a figure fits. */
+const FIGURE_SCALE = 0.16;
 
 /** Shows a canvas in a scrolling container, with zoom by Ctrl and the wheel, and panning by drag. It shows all until the user zooms. */
 export class Viewport {
@@ -69,7 +71,8 @@ export class Viewport {
     this.#canvas.style.setProperty('--scale', this.#scale);
     this.#canvas.classList.toggle('far', this.#scale < DETAIL_SCALE);
     this.#canvas.classList.toggle('names', this.#scale < BRIEF_SCALE);
-    this.#canvas.classList.toggle('outline', this.#scale < NAME_SCALE);
+    this.#canvas.classList.toggle('figures', this.#scale < NAME_SCALE);
+    this.#canvas.classList.toggle('outline', this.#scale < FIGURE_SCALE);
   }
 
   #drag(event) {

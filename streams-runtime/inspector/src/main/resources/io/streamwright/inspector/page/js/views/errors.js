@@ -43,7 +43,7 @@ function render() {
 }
 
 function description({exception, message, location, count}) {
-  const context = [location, count > 1 && `${format.whole(count)} times in a row`].filter(Boolean).join(' · ');
+  const context = [location, count > 1 && `${format.whole(count)} times`].filter(Boolean).join(' · ');
   return [
     element('strong', {title: exception}, exception.split('.').at(-1)),
     message && `: ${message}`,
