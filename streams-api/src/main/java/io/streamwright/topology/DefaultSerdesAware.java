@@ -1,9 +1,5 @@
 package io.streamwright.topology;
 
-import java.util.function.Supplier;
-import org.apache.kafka.common.serialization.Serde;
-import org.jspecify.annotations.Nullable;
-
 /**
  * A DSL serializer or deserializer that wraps the user's, or the configured default if the user gave none.
  *
@@ -17,8 +13,7 @@ public interface DefaultSerdesAware {
      * @param keySerde creates a default key serde; null if none is configured
      * @param valueSerde creates a default value serde; null if none is configured
      */
-    void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde);
+    void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde);
 
     /**
      * Returns whether a default serde must be configured because the user gave none. False if a store uses the same

@@ -2,7 +2,6 @@ package io.streamwright.topology;
 
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +23,14 @@ public final class ThreadDefault<T> {
         this.part = part;
     }
 
-    /** Sets the factory of serdes, which returns null if there is no default. The threads keep their instances unless it is another one. */
-    public void use(Supplier<? extends @Nullable Serde<?>> factory) {
+    /** Sets the factory of serdes. The threads keep their instances unless it is another one. */
+    public void use(SerdeFactory factory) {
         Instances<T> current = instances;
         if (current == null || !current.factory().equals(factory)) {
             instances = new Instances<>(
                     factory,
-                    ThreadLocal.withInitial(
-                            () -> Optional.<Serde<?>>ofNullable(factory.get()).map(part)));
+                    ThreadLocal.withInitial(() ->
+                            Optional.<Serde<?>>ofNullable(factory.create()).map(part)));
         }
     }
 
@@ -41,5 +40,5 @@ public final class ThreadDefault<T> {
         return current == null ? Optional.empty() : current.byThread().get();
     }
 
-    private record Instances<T>(Supplier<?> factory, ThreadLocal<Optional<T>> byThread) {}
+    private record Instances<T>(SerdeFactory factory, ThreadLocal<Optional<T>> byThread) {}
 }

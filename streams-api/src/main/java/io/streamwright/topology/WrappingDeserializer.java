@@ -2,7 +2,6 @@ package io.streamwright.topology;
 
 import io.streamwright.bytes.FieldBytes;
 import java.nio.ByteBuffer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -29,8 +28,7 @@ public abstract class WrappingDeserializer<T, V> implements Deserializer<T>, Def
     }
 
     @Override
-    public void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+    public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
         byDefault.use(valueSerde);
     }
 

@@ -1,10 +1,8 @@
 package io.streamwright.topology;
 
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +25,7 @@ public abstract class WrappingSerializer<T, V> implements Serializer<T>, Default
     }
 
     @Override
-    public void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+    public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
         byDefault.use(valueSerde);
     }
 

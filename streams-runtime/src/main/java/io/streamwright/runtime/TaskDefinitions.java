@@ -26,6 +26,7 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.GapChecks;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SerdeFactory;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TopicRef;
@@ -56,6 +57,8 @@ final class TaskDefinitions {
     private final Set<String> formerTopics;
     private final GapChecks gaps;
     private final TopicSamples samples;
+    private final SerdeFactory newKeySerde;
+    private final SerdeFactory newValueSerde;
 
     TaskDefinitions(AppServices services, LogClient log) {
         this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), Set.of(), gap -> {});
@@ -81,6 +84,8 @@ final class TaskDefinitions {
         this.log = log;
         this.topology = services.topology();
         this.settings = services.settings();
+        this.newKeySerde = settings.keySerde()::get;
+        this.newValueSerde = settings.valueSerde()::get;
         this.offsetHistory =
                 new OffsetHistory(log, settings.applicationId(), settings.stateDirectory(), Clock.system());
         this.tracing = Tracing.load(settings.applicationId(), settings.configs());
@@ -131,8 +136,8 @@ final class TaskDefinitions {
                 settings.stateDirectory().resolve(directory).toFile(),
                 settings.keySerde().get(),
                 settings.valueSerde().get(),
-                settings.keySerde(),
-                settings.valueSerde(),
+                newKeySerde,
+                newValueSerde,
                 services.clock(),
                 services.metrics(),
                 keyWatches);

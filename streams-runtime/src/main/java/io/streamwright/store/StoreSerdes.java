@@ -13,6 +13,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.SerdeFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,12 +77,8 @@ public final class StoreSerdes<K, V> {
      * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
     static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context, StoreBytes rows) {
-        StoreSerdes<K, V> serdes = of(
-                spec,
-                topic,
-                context::keySerde,
-                context::valueSerde,
-                context instanceof Defaults task ? task.newKeySerde() : context::keySerde);
+        SerdeFactory newKeySerde = context instanceof Defaults task ? task.newKeySerde() : context::keySerde;
+        StoreSerdes<K, V> serdes = of(spec, topic, context::keySerde, context::valueSerde, newKeySerde);
         KeyWatch ofStore = KeyWatch.in(context, spec.name());
         if (ofStore != null && !(spec.valueSerde() instanceof OperatorRows.Holding)) {
             // Only a built-in key-value store is known to be ordered by the user's keys.
@@ -106,7 +103,7 @@ public final class StoreSerdes<K, V> {
     /** Creates a store's serdes outside a task. The suppliers throw a {@link ConfigException} if there is no default. */
     public static <K, V> StoreSerdes<K, V> of(
             StoreSpec<?> spec, String topic, Supplier<Serde<?>> defaultKeys, Supplier<Serde<?>> defaultValues) {
-        return of(spec, topic, defaultKeys, defaultValues, defaultKeys);
+        return of(spec, topic, defaultKeys, defaultValues, defaultKeys::get);
     }
 
     @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
@@ -115,7 +112,7 @@ public final class StoreSerdes<K, V> {
             String topic,
             Supplier<Serde<?>> defaultKeys,
             Supplier<Serde<?>> defaultValues,
-            Supplier<? extends @Nullable Serde<?>> newKeySerde) {
+            SerdeFactory newKeySerde) {
         String store = spec.name();
         Part<K> keys =
                 Part.of(store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) defaultKeys.get(), newKeySerde);
@@ -270,8 +267,7 @@ public final class StoreSerdes<K, V> {
 
     /** The context of a task. */
     public interface Defaults {
-        /** Returns the factory of default key serdes, which returns null if there is no default. */
-        Supplier<@Nullable Serde<?>> newKeySerde();
+        SerdeFactory newKeySerde();
     }
 
     /**
@@ -287,7 +283,7 @@ public final class StoreSerdes<K, V> {
                 String what,
                 @Nullable Serde<T> given,
                 Supplier<Serde<T>> configured,
-                Supplier<? extends @Nullable Serde<?>> defaults) {
+                SerdeFactory defaults) {
             if (given != null) {
                 if (given.serializer() instanceof DefaultSerdesAware) {
                     useDefaults(given, defaults);
@@ -308,7 +304,7 @@ public final class StoreSerdes<K, V> {
         }
 
         /** Supplies the default key serde to a DSL serde that wraps one. */
-        private static void useDefaults(Serde<?> given, Supplier<? extends @Nullable Serde<?>> defaultKeys) {
+        private static void useDefaults(Serde<?> given, SerdeFactory defaultKeys) {
             for (Object side : List.of(given.serializer(), given.deserializer())) {
                 if (side instanceof DefaultSerdesAware aware) {
                     aware.useDefaults(defaultKeys, () -> null);

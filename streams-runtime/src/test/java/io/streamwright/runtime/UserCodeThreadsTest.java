@@ -398,6 +398,7 @@ final class UserCodeThreadsTest {
 
     private static final class Given implements StreamPartitioner<String, String> {
         @Override
+        @SuppressWarnings("deprecation") // the only abstract method
         public Optional<Set<Integer>> partitions(String topic, String key, String value, int count) {
             note("given", this, "");
             return Optional.of(Set.of(value.charAt(0) - '0'));

@@ -1,10 +1,10 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.SerdeFactory;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.ThreadDefault;
-import java.util.function.Supplier;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -32,8 +32,7 @@ public final class OwnTopicSerializer implements Serializer<Object>, DefaultSerd
     }
 
     @Override
-    public void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+    public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
         byDefault.use(isKey ? keySerde : valueSerde);
         if (given instanceof DefaultSerdesAware aware) {
             aware.useDefaults(keySerde, valueSerde);

@@ -105,7 +105,7 @@ final class KeyPlacement {
     private static Serializer<?> serializerOf(SinkNode sink, Supplier<@Nullable Serde<?>> defaultKeys) {
         Serializer<?> own = sink.keySerializer();
         if (own instanceof DefaultSerdesAware aware) {
-            aware.useDefaults(defaultKeys, () -> null); // this instance may never have run the sink
+            aware.useDefaults(defaultKeys::get, () -> null); // this instance may never have run the sink
         }
         return own == null
                 ? Objects.requireNonNull(defaultKeys.get(), () -> "sink " + sink.name() + " has no key serde")

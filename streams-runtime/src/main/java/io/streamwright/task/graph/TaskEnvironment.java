@@ -6,11 +6,11 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.SerdeFactory;
 import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param stateDirectory the directory of the task's stores
  * @param keySerde the default key serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param valueSerde the default value serde; without one, null if strict, and otherwise a {@link MissingSerde}
- * @param newKeySerde creates a further default key serde, or returns null
- * @param newValueSerde creates a further default value serde, or returns null
  * @param clock the time source for commits and punctuations
  * @param keyWatches by repartition topic, and by {@link KeyWatch#nameOf} for stores
  */
@@ -34,8 +32,8 @@ public record TaskEnvironment(
         File stateDirectory,
         @Nullable Serde<?> keySerde,
         @Nullable Serde<?> valueSerde,
-        Supplier<@Nullable Serde<?>> newKeySerde,
-        Supplier<@Nullable Serde<?>> newValueSerde,
+        SerdeFactory newKeySerde,
+        SerdeFactory newValueSerde,
         Clock clock,
         StreamsMetrics metrics,
         Map<String, KeyWatch> keyWatches) {

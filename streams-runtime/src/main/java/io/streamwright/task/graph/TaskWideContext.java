@@ -9,11 +9,11 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.committed.FullStoreContext;
+import io.streamwright.topology.SerdeFactory;
 import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ public class TaskWideContext implements FullStoreContext, KeyWatch.Source, Store
     }
 
     @Override
-    public Supplier<@Nullable Serde<?>> newKeySerde() {
+    public SerdeFactory newKeySerde() {
         return task.environment().newKeySerde();
     }
 

@@ -3,9 +3,9 @@ package io.streamwright.dsl.operator.combine;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
+import io.streamwright.topology.SerdeFactory;
 import io.streamwright.topology.ThreadDefault;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -60,8 +60,7 @@ public final class CombinedValues
     }
 
     @Override
-    public void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+    public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
         byDefault.use(valueSerde);
     }
 

@@ -6,10 +6,10 @@ import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.SerdeFactory;
 import io.streamwright.topology.ThreadDefault;
 import io.streamwright.topology.WindowSuffix;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -71,8 +71,7 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         }
 
         @Override
-        public void useDefaults(
-                Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+        public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
             keys.use(keySerde);
         }
 
@@ -110,8 +109,7 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         }
 
         @Override
-        public void useDefaults(
-                Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+        public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
             keys.use(keySerde);
         }
 

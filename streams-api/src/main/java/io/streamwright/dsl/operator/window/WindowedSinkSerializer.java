@@ -4,10 +4,9 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
+import io.streamwright.topology.SerdeFactory;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +23,7 @@ public final class WindowedSinkSerializer<K>
     }
 
     @Override
-    public void useDefaults(
-            Supplier<? extends @Nullable Serde<?>> keySerde, Supplier<? extends @Nullable Serde<?>> valueSerde) {
+    public void useDefaults(SerdeFactory keySerde, SerdeFactory valueSerde) {
         if (keys instanceof DefaultSerdesAware aware) {
             aware.useDefaults(keySerde, valueSerde);
         }
