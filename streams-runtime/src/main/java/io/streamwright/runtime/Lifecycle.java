@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ import org.slf4j.helpers.NOPLoggerFactory;
  * The application's state machine, driven by the user's calls and by the reports of its threads.
  *
  * <p>Thread-safe. User code and the running application are called outside the lock. The listener is called in
- * transition order, on a thread that caused a transition.
+ * transition order, on a thread that caused a transition. If that thread may hold a lock, a new one takes its place.
  */
 final class Lifecycle implements Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
@@ -62,6 +63,9 @@ final class Lifecycle implements Supervisor {
     private int extraWorkers;
 
     private boolean hasRun;
+
+    /** A thread that calls the listener may be left with the last transition, so it must keep the process alive. */
+    private final BiConsumer<String, Runnable> threadStarter = LoopThread.lastingStarter();
 
     // Volatile: set and read by any thread. A request is stored before app is read, and run() stores app before it
     // reads the requests, so none is missed during startup.
@@ -138,7 +142,7 @@ final class Lifecycle implements Supervisor {
     }
 
     private void beginStart() {
-        if (state() != State.CREATED || !move(State.REBALANCING, "start")) {
+        if (state() != State.CREATED || !move(State.REBALANCING, "start", this::deliver)) {
             throw new IllegalStateException(
                     "application " + applicationId + " can be started once only; its state is " + state());
         }
@@ -199,12 +203,14 @@ final class Lifecycle implements Supervisor {
     }
 
     /**
-     * Returns whether the caller is one of the application's threads or is inside the uncaught exception handler. Such
+     * Returns whether the caller is one of the application's threads or is inside the state listener or the uncaught exception handler. Such
      * a thread must not wait for the shutdown, because the shutdown waits for it.
      */
     boolean isOwnThread() {
         RunningApp current = app;
-        return inHandler.contains(Thread.currentThread()) || (current != null && current.isOwnThread());
+        return isInListener()
+                || inHandler.contains(Thread.currentThread())
+                || (current != null && current.isOwnThread());
     }
 
     synchronized int threadCount() {
@@ -227,18 +233,27 @@ final class Lifecycle implements Supervisor {
         synchronized (this) {
             notReady.addAll(names);
         }
-        move(State.REBALANCING, "waiting for " + names);
+        move(State.REBALANCING, "waiting for " + names, this::deliverOnNewThread);
     }
 
     @Override
     public void ready(String name) {
+        ready(name, this::deliver);
+    }
+
+    @Override
+    public void done(String name) {
+        ready(name, this::deliverOnNewThread);
+    }
+
+    private void ready(String name, Runnable delivery) {
         synchronized (this) {
             // In one step, or a concurrent rebalanceUntilReady would leave the state RUNNING.
             if (!notReady.remove(name) || !notReady.isEmpty() || !enter(State.RUNNING)) {
                 return;
             }
         }
-        announce(State.RUNNING, State.REBALANCING, "all tasks are ready");
+        announce(State.RUNNING, State.REBALANCING, "all tasks are ready", delivery);
     }
 
     /** Returns whether nothing but the named work keeps the state from being {@code RUNNING}. */
@@ -350,7 +365,7 @@ final class Lifecycle implements Supervisor {
             completeShutdown();
             return true;
         }
-        return !isInListener() && !isOwnThread() && termination.awaitEnd(timeout);
+        return !isOwnThread() && termination.awaitEnd(timeout);
     }
 
     private synchronized boolean isNeeded(Thread thread) {
@@ -375,7 +390,7 @@ final class Lifecycle implements Supervisor {
                 return;
             }
         }
-        announce(next, old, cause == null ? "close" : "failure: " + Causes.message(cause));
+        announce(next, old, cause == null ? "close" : "failure: " + Causes.message(cause), this::deliver);
         Optional.ofNullable(app).ifPresent(RunningApp::requestClose);
         if (hasNoThreads) { // all workers were removed, and the caller may not have time to wait
             LoopThread.startLasting(applicationId + "-close", this::completeShutdown);
@@ -404,7 +419,7 @@ final class Lifecycle implements Supervisor {
             recordFailure(e);
         }
         board.errors().stopped();
-        move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended");
+        move(state() == State.PENDING_ERROR ? State.ERROR : State.NOT_RUNNING, "all workers have ended", this::deliver);
     }
 
     /**
@@ -427,7 +442,7 @@ final class Lifecycle implements Supervisor {
         termination.awaitAnnouncement();
     }
 
-    private boolean move(State next, String reason) {
+    private boolean move(State next, String reason, Runnable delivery) {
         State old;
         synchronized (this) {
             old = state;
@@ -435,7 +450,7 @@ final class Lifecycle implements Supervisor {
                 return false;
             }
         }
-        announce(next, old, reason);
+        announce(next, old, reason, delivery);
         return true;
     }
 
@@ -450,13 +465,20 @@ final class Lifecycle implements Supervisor {
         return true;
     }
 
-    private void announce(State next, State old, String reason) {
+    private void announce(State next, State old, String reason, Runnable delivery) {
         LOG.info("application {} state={} was={} reason={}", applicationId, next, old, reason);
         board.signal();
         if (next.hasCompletedShutdown()) {
             termination.ended();
         }
-        deliver();
+        delivery.run();
+    }
+
+    /** The listener may wait for a lock of the user, whose holder calls a method that needs the caller's lock. */
+    private synchronized void deliverOnNewThread() {
+        if (listener != null && inListener == null) {
+            threadStarter.accept(applicationId + "-listener", this::deliver);
+        }
     }
 
     /**

@@ -209,7 +209,7 @@ final class WorkerPool implements TaskHolder {
                 .toList()
                 .forEach(task -> revoke(task, false));
         standbys.follow(standby);
-        supervisor.ready(ASSIGNMENT);
+        supervisor.done(ASSIGNMENT);
     }
 
     private void requireKnown(Set<TaskId> given) {
@@ -289,7 +289,7 @@ final class WorkerPool implements TaskHolder {
             Map<TaskId, Worker> moves = new TreeMap<>(Maps.toMap(tasksOf(hung, Map.of()), task -> successor));
             moves.remove(occupant);
             move(moves);
-            supervisor.ready(hung.name());
+            supervisor.done(hung.name());
             if (owners.get(occupant) == hung) {
                 extraWorkers.put(occupant, hung);
             } else {
@@ -430,7 +430,7 @@ final class WorkerPool implements TaskHolder {
             owner.drop(task); // first, or the task could begin to close with a commit
         }
         if (leaving.add(task)) {
-            supervisor.ready(task.toString());
+            supervisor.done(task.toString());
             owner.revoke(task, this::released);
         }
     }
@@ -594,7 +594,7 @@ final class WorkerPool implements TaskHolder {
             }
             owner.revoke(task, target::assign);
         });
-        supervisor.ready(RESIZE);
+        supervisor.done(RESIZE);
     }
 
     private Worker busiest(List<Worker> all, Map<TaskId, Worker> moves) {

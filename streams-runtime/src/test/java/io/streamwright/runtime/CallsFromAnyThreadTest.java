@@ -172,7 +172,9 @@ final class CallsFromAnyThreadTest {
 
         private void listen() {
             app.setStateListener((state, before) -> {
-                transitions.add(List.of(before, state));
+                synchronized (usersLock) {
+                    transitions.add(List.of(before, state));
+                }
                 call();
                 if (state.hasCompletedShutdown()) {
                     app.close();

@@ -184,6 +184,35 @@ final class UserCodeThreadsTest {
 
     @ParameterizedTest
     @MethodSource("broker")
+    void listenerWaitsDuringARebalance_otherThreadsGetAnswers(String broker, @TempDir Path directory) throws Exception {
+        var isInListener = new CountDownLatch(1);
+        var isAnswered = new CountDownLatch(1);
+        try (var app = new StreamsApp(copy(), prepare(broker, directory, 2))) {
+            app.setStateListener((state, before) -> {
+                if (before == StreamsApp.State.RUNNING && state == StreamsApp.State.REBALANCING) {
+                    isInListener.countDown();
+                    Uninterruptibles.awaitUninterruptibly(isAnswered);
+                }
+            });
+            try {
+                app.start();
+                await().atMost(LONG).until(app::state, StreamsApp.State.RUNNING::equals);
+                new Thread(app::addStreamThread).start();
+                assertThat(Uninterruptibles.awaitUninterruptibly(isInListener, LONG))
+                        .isTrue();
+
+                assertThat(CompletableFuture.supplyAsync(() -> questionsTo(app)))
+                        .succeedsWithin(LONG);
+            } finally {
+                isAnswered.countDown();
+            }
+            // Kafka Streams closes slowly in a rebalance.
+            await().atMost(LONG).until(app::state, StreamsApp.State.RUNNING::equals);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("broker")
     void listenerAndProcessorAskTheApplication_getAnswers(String broker, @TempDir Path directory) throws Exception {
         var started = new AtomicReference<StreamsApp>();
         var fromListener = new CompletableFuture<List<Object>>();
@@ -343,9 +372,10 @@ final class UserCodeThreadsTest {
 
     public static final class Unreadable implements DeserializationExceptionHandler {
         @Override
-        public Response handleError(ErrorHandlerContext at, ConsumerRecord<byte[], byte[]> record, Exception error) {
+        public DeserializationExceptionHandler.Response handleError(
+                ErrorHandlerContext at, ConsumerRecord<byte[], byte[]> record, Exception error) {
             note("deserialization", this, at.taskId());
-            return Response.resume();
+            return DeserializationExceptionHandler.Response.resume();
         }
 
         @Override
@@ -354,9 +384,10 @@ final class UserCodeThreadsTest {
 
     public static final class Failing implements ProcessingExceptionHandler {
         @Override
-        public Response handleError(ErrorHandlerContext at, Record<?, ?> record, Exception error) {
+        public ProcessingExceptionHandler.Response handleError(
+                ErrorHandlerContext at, Record<?, ?> record, Exception error) {
             note("processing", this, at.taskId());
-            return Response.resume();
+            return ProcessingExceptionHandler.Response.resume();
         }
 
         @Override
@@ -365,16 +396,17 @@ final class UserCodeThreadsTest {
 
     public static final class Unwritable implements ProductionExceptionHandler {
         @Override
-        public Response handleError(ErrorHandlerContext at, ProducerRecord<byte[], byte[]> record, Exception error) {
-            return Response.fail();
+        public ProductionExceptionHandler.Response handleError(
+                ErrorHandlerContext at, ProducerRecord<byte[], byte[]> record, Exception error) {
+            return ProductionExceptionHandler.Response.fail();
         }
 
         @Override
         @SuppressWarnings("rawtypes") // as in Kafka Streams
-        public Response handleSerializationError(
+        public ProductionExceptionHandler.Response handleSerializationError(
                 ErrorHandlerContext at, ProducerRecord record, Exception error, SerializationExceptionOrigin origin) {
             note("production", this, at.taskId());
-            return Response.resume();
+            return ProductionExceptionHandler.Response.resume();
         }
 
         @Override

@@ -127,7 +127,7 @@ public final class RebalanceParticipant implements GroupParticipant {
         workers.run(assignment.active(), assignment.standby());
         if (assignment.group().moving().isEmpty()) {
             movingSinceNanos = OptionalLong.empty();
-            supervisor.ready(MOVING_TASKS); // only now, when the supervisor waits for the tasks that have arrived
+            supervisor.done(MOVING_TASKS); // only now, when the supervisor waits for the tasks that have arrived
         }
     }
 
@@ -135,7 +135,7 @@ public final class RebalanceParticipant implements GroupParticipant {
     public void limitWaitForMovingTasks() {
         OptionalLong since = movingSinceNanos;
         if (since.isPresent() && clock.nanoTime() - since.getAsLong() >= MOVE_LIMIT.toNanos()) {
-            supervisor.ready(MOVING_TASKS);
+            supervisor.done(MOVING_TASKS);
         }
     }
 

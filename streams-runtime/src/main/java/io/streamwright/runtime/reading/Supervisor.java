@@ -48,7 +48,7 @@ public interface Supervisor {
 
     /**
      * Moves the application to {@code REBALANCING}, and keeps it there until {@link #ready} is called with each of
-     * {@code names}.
+     * {@code names}. The caller may hold a lock: the state listener is called on another thread.
      *
      * @param names labels of the work to wait for, such as the ids of tasks that are opening
      */
@@ -59,4 +59,9 @@ public interface Supervisor {
      * ready.
      */
     default void ready(String name) {}
+
+    /** Like {@link #ready}, for a caller that may hold a lock: the state listener is called on another thread. */
+    default void done(String name) {
+        ready(name);
+    }
 }
