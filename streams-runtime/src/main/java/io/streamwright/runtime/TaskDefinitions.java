@@ -134,8 +134,6 @@ final class TaskDefinitions {
                 id,
                 settings.configs(),
                 settings.stateDirectory().resolve(directory).toFile(),
-                settings.keySerde().get(),
-                settings.valueSerde().get(),
                 newKeySerde,
                 newValueSerde,
                 services.clock(),

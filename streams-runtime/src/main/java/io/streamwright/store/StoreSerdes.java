@@ -77,8 +77,9 @@ public final class StoreSerdes<K, V> {
      * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
     static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context, StoreBytes rows) {
-        SerdeFactory newKeySerde = context instanceof Defaults task ? task.newKeySerde() : context::keySerde;
-        StoreSerdes<K, V> serdes = of(spec, topic, context::keySerde, context::valueSerde, newKeySerde);
+        StoreSerdes<K, V> serdes = context instanceof Defaults task
+                ? of(spec, topic, task::newKeySerde, task::newValueSerde, task.keySerdeFactory())
+                : of(spec, topic, context::keySerde, context::valueSerde);
         KeyWatch ofStore = KeyWatch.in(context, spec.name());
         if (ofStore != null && !(spec.valueSerde() instanceof OperatorRows.Holding)) {
             // Only a built-in key-value store is known to be ordered by the user's keys.
@@ -265,9 +266,14 @@ public final class StoreSerdes<K, V> {
         return layout.hasHeaders() ? new RecordHeaders(layout.headers(stored, ofDeletion)) : null;
     }
 
-    /** The context of a task. */
+    /** The context of a task. Each store gets default serdes of its own, since queries call them too. */
     public interface Defaults {
-        SerdeFactory newKeySerde();
+        Serde<?> newKeySerde();
+
+        Serde<?> newValueSerde();
+
+        /** Returns the same factory for all tasks of an application. */
+        SerdeFactory keySerdeFactory();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
@@ -13,6 +14,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +74,27 @@ final class SharedThreadsTest extends RestoreFixture {
         }
 
         assertThat(harness.read(id + "-windows")).isNotEmpty();
+    }
+
+    @Test
+    void queryUsesTheDefaultDeserializerOfAStore_sourceHasAnother() throws InterruptedException {
+        harness.write(input, "a", "1");
+        var builder = new StreamsBuilder();
+        builder.addStateStore(Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(STORE), Serdes.String(), null));
+        builder.<String, String>stream(input)
+                .process(
+                        () -> new ContextualProcessor<String, String, Void, Void>() {
+                            @Override
+                            public void process(Record<String, String> record) {
+                                context()
+                                        .<KeyValueStore<String, String>>getStateStore(STORE)
+                                        .put(record.key(), record.value());
+                            }
+                        },
+                        STORE);
+
+        assertThat(run(builder.build(), "disk", "default.value.serde", Confined.class.getName()))
+                .containsExactly(entry("a", "1"));
     }
 
     @ParameterizedTest
@@ -136,16 +159,16 @@ final class SharedThreadsTest extends RestoreFixture {
         }
     }
 
-    /** Fails when a second thread uses it. */
+    /** Its serializer and its deserializer each fail when a second thread uses them. */
     public static final class Confined extends Serdes.WrapperSerde<String> {
         public Confined() {
-            this(new AtomicReference<>());
+            this(new AtomicReference<>(), new AtomicReference<>());
         }
 
-        private Confined(AtomicReference<Thread> owner) {
+        private Confined(AtomicReference<Thread> writer, AtomicReference<Thread> reader) {
             super(
-                    (topic, text) -> checked(owner, text).getBytes(StandardCharsets.UTF_8),
-                    (topic, bytes) -> checked(owner, new String(bytes, StandardCharsets.UTF_8)));
+                    (topic, text) -> checked(writer, text).getBytes(StandardCharsets.UTF_8),
+                    (topic, bytes) -> checked(reader, new String(bytes, StandardCharsets.UTF_8)));
         }
 
         private static String checked(AtomicReference<Thread> owner, String text) {

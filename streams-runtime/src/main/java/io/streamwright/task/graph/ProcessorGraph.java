@@ -294,13 +294,10 @@ public final class ProcessorGraph {
         }
 
         private Serde<?> required(String node, String part) {
-            TaskEnvironment environment = task.environment();
-            Serde<?> byDefault = part.equals("key") ? environment.keySerde() : environment.valueSerde();
-            if (byDefault == null) {
-                throw new StreamsException(
-                        "node " + node + " has no " + part + " serde and no default." + part + ".serde is configured");
-            }
-            return byDefault;
+            return task.environment()
+                    .newDefault(part)
+                    .orElseThrow(() -> new StreamsException("node " + node + " has no " + part
+                            + " serde and no default." + part + ".serde is configured"));
         }
     }
 }

@@ -11,17 +11,15 @@ import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a task, and the application's configuration and services.
  *
  * @param configs the configuration as the user supplied it
  * @param stateDirectory the directory of the task's stores
- * @param keySerde the default key serde; without one, null if strict, and otherwise a {@link MissingSerde}
- * @param valueSerde the default value serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param clock the time source for commits and punctuations
  * @param keyWatches by repartition topic, and by {@link KeyWatch#nameOf} for stores
  */
@@ -30,8 +28,6 @@ public record TaskEnvironment(
         TaskId taskId,
         Map<String, Object> configs,
         File stateDirectory,
-        @Nullable Serde<?> keySerde,
-        @Nullable Serde<?> valueSerde,
         SerdeFactory newKeySerde,
         SerdeFactory newValueSerde,
         Clock clock,
@@ -42,10 +38,6 @@ public record TaskEnvironment(
 
     public TaskEnvironment {
         configs = Collections.unmodifiableMap(new LinkedHashMap<>(configs));
-        if (Strictness.of(configs) == Strictness.LENIENT) {
-            keySerde = keySerde != null ? keySerde : new MissingSerde(noDefault(taskId, "key"));
-            valueSerde = valueSerde != null ? valueSerde : new MissingSerde(noDefault(taskId, "value"));
-        }
     }
 
     public Strictness strictness() {
@@ -59,19 +51,21 @@ public record TaskEnvironment(
         }
     }
 
+    /** Creates a default key serde for one node or store, which shares it with no other. */
     Serde<?> requiredKeySerde() {
-        return required(keySerde, "key");
+        return newDefault("key").orElseThrow(() -> noDefault(taskId, "key"));
     }
 
     Serde<?> requiredValueSerde() {
-        return required(valueSerde, "value");
+        return newDefault("value").orElseThrow(() -> noDefault(taskId, "value"));
     }
 
-    private Serde<?> required(@Nullable Serde<?> serde, String part) {
-        if (serde == null) {
-            throw noDefault(taskId, part);
-        }
-        return serde;
+    /** Creates the default serde of "key" or "value". Without one, it is empty if strict, and otherwise a {@link MissingSerde}. */
+    Optional<Serde<?>> newDefault(String part) {
+        Serde<?> configured = (part.equals("key") ? newKeySerde : newValueSerde).create();
+        return configured == null && strictness() == Strictness.LENIENT
+                ? Optional.of(new MissingSerde(noDefault(taskId, part)))
+                : Optional.ofNullable(configured);
     }
 
     private static ConfigException noDefault(TaskId task, String part) {

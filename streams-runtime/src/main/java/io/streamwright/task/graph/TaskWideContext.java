@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.processor.CommitCallback;
 import io.streamwright.processor.StateRestoreCallback;
@@ -14,6 +15,7 @@ import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public class TaskWideContext implements FullStoreContext, KeyWatch.Source, StoreSerdes.Defaults {
     final TaskContext task;
+
+    // Each node has a context, and so its own default serdes.
+    private final Supplier<Serde<?>> keySerde = Suppliers.memoize(this::newKeySerde);
+    private final Supplier<Serde<?>> valueSerde = Suppliers.memoize(this::newValueSerde);
 
     TaskWideContext(TaskContext task) {
         this.task = task;
@@ -52,17 +58,27 @@ public class TaskWideContext implements FullStoreContext, KeyWatch.Source, Store
 
     @Override
     public Serde<?> keySerde() {
+        return keySerde.get();
+    }
+
+    @Override
+    public Serde<?> newKeySerde() {
         return task.environment().requiredKeySerde();
     }
 
     @Override
-    public SerdeFactory newKeySerde() {
+    public Serde<?> newValueSerde() {
+        return task.environment().requiredValueSerde();
+    }
+
+    @Override
+    public SerdeFactory keySerdeFactory() {
         return task.environment().newKeySerde();
     }
 
     @Override
     public Serde<?> valueSerde() {
-        return task.environment().requiredValueSerde();
+        return valueSerde.get();
     }
 
     @Override
