@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A read-only view of a global store for a stream thread. Each look-up and each iterator sees the last commit at the
  * time of the call.
  *
- * <p>Any thread may read committed state, and the global thread's uncommitted writes are not consulted. The storage is
- * closed only after all stream threads have stopped.
+ * <p>Any thread may read committed state, and the global thread's uncommitted writes are not consulted.
  *
- * <p>Confined to the first thread that reads; {@link #shut} is called by the thread that closes the storage.
+ * <p>Confined to the first thread that reads; {@link #shut} is called by the thread that closes the storage. Reads hold the monitor,
+ * because that reader need not be a stream thread.
  */
 final class FollowedStore implements StoreBytes {
     private final String name;
@@ -29,7 +29,9 @@ final class FollowedStore implements StoreBytes {
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final Owner owner;
     private final Set<Walk> iterators = ConcurrentHashMap.newKeySet();
-    private boolean closed;
+
+    // Volatile: set under the monitor, and also read without.
+    private volatile boolean closed;
 
     FollowedStore(String name, CommittedStore committed, Supplier<Map<TopicPartition, Long>> consumed) {
         this.name = name;
@@ -39,13 +41,13 @@ final class FollowedStore implements StoreBytes {
     }
 
     @Override
-    public byte @Nullable [] get(Bytes key) {
+    public synchronized byte @Nullable [] get(Bytes key) {
         check();
         return committed.get(key);
     }
 
     @Override
-    public StoreIterator iterate(KeyRange range, boolean forward) {
+    public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
         check();
         // The writer cannot detach this iterator before a commit, so it must be a snapshot.
         BytesIterator entries = committed.hasSnapshotIterators()
@@ -57,7 +59,7 @@ final class FollowedStore implements StoreBytes {
     }
 
     @Override
-    public long approximateEntries() {
+    public synchronized long approximateEntries() {
         check();
         return committed.approximateEntries();
     }
@@ -103,7 +105,7 @@ final class FollowedStore implements StoreBytes {
     }
 
     /** Closes this view and its open iterators. Called before the storage is closed. */
-    void shut() {
+    synchronized void shut() {
         closed = true;
         List.copyOf(iterators).forEach(Walk::close);
     }
