@@ -77,7 +77,7 @@ public class StateQueryRequest<R> {
                 storeName, query, positionBound, partitions, executionInfo, true, isolationLevel);
     }
 
-    /** Returns a copy with the given isolation level (KIP-892). Queries see only committed data at either level. */
+    /** Returns a copy with the given isolation level (KIP-892). Only code that a task is running can see uncommitted data, that of its task, and {@code READ_COMMITTED} hides it. */
     public StateQueryRequest<R> withIsolationLevel(IsolationLevel newIsolationLevel) {
         Objects.requireNonNull(newIsolationLevel, "isolationLevel cannot be null");
         return new StateQueryRequest<>(

@@ -1,12 +1,12 @@
 package io.streamwright.transaction;
 
 import com.google.common.collect.Maps;
+import io.streamwright.log.CommitResult;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.view.CommitInFlight;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +42,14 @@ final class LastCommit {
     }
 
     /** Requests the commit, and lets queries see the sealed writes as soon as it has succeeded. */
-    <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
+    CompletableFuture<CommitResult> send(TaskWriter writer) {
         if (undecided == null) {
-            return request.get();
+            return writer.commit();
         }
-        CommitInFlight commit = stores.committing(positions(undecided));
-        CompletableFuture<T> outcome = request.get();
-        var unused = outcome.whenComplete((result, error) -> commit.decide(error == null));
-        return outcome;
+        CommitInFlight shown = stores.committing(positions(undecided));
+        CompletableFuture<CommitResult> reply = writer.commit();
+        var unused = writer.outcome().whenComplete((result, error) -> shown.decide(error == null));
+        return reply;
     }
 
     /** Returns whether the committing transaction has input offsets, and they are the committed ones. */

@@ -320,7 +320,7 @@ public final class TaskTransaction {
 
     private void sendCommit(long nowMs) {
         moveTo(COMMITTING);
-        await(lastCommit.send(writer::commit), this::commitCompleted, nowMs);
+        await(lastCommit.send(writer), this::commitCompleted, nowMs);
     }
 
     private <T extends @Nullable Object> void await(CompletableFuture<T> call, Completion<T> completion, long nowMs) {

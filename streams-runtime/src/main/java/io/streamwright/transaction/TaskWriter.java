@@ -56,6 +56,9 @@ public interface TaskWriter {
     /** Starts the commit. If the future fails, call this again, or {@link #abort}, or {@link #abandon}. */
     CompletableFuture<CommitResult> commit();
 
+    /** Returns the outcome of the last {@link #commit}. Unlike the future of that call, it does not fail while a committer keeps trying. */
+    CompletableFuture<CommitResult> outcome();
+
     /** Returns the last error that the pending commit has met, even if a committer has dealt with it; null if there is none. */
     @Nullable
     RuntimeException lastCommitError();

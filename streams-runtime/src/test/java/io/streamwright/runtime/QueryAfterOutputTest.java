@@ -6,15 +6,20 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.KeyValue;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.query.KeyQuery;
+import io.streamwright.query.StateQueryRequest;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
@@ -26,10 +31,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -37,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a query of renamed code finds of writes that its task has not applied yet. */
 final class QueryAfterOutputTest extends RestoreFixture {
@@ -128,6 +139,51 @@ final class QueryAfterOutputTest extends RestoreFixture {
     }
 
     @Test
+    @Tag("broker")
+    void commitSucceedsWhileItsTaskBacksOff_queryFindsTheRow() throws InterruptedException {
+        connect(LogKind.KAFKA);
+        harness.createTopic(output, 1);
+        var timesOut = new AtomicBoolean();
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            @SuppressWarnings("unchecked") // a proxy has no type arguments
+            public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+                return Proxies.around(Producer.class, super.getProducer(config), (method, arguments, call) -> {
+                    if (method.equals("commitTransaction") && timesOut.getAndSet(false)) {
+                        throw new TimeoutException("no response");
+                    }
+                    return call.get();
+                });
+            }
+        };
+        var builder = new StreamsBuilder();
+        builder.table(input, Materialized.as(STORE)).toStream().to(output);
+        var isInHandler = new CountDownLatch(1);
+        var goesOn = new CountDownLatch(1);
+        try (var app = new StreamsApp(builder.build(), settings("disk"), clients)) {
+            app.setTransactionErrorHandler(context -> {
+                isInHandler.countDown();
+                Uninterruptibles.awaitUninterruptibly(goesOn);
+                return TransactionErrorResponse.retry();
+            });
+            try {
+                app.start();
+                awaitCaughtUp(app);
+                timesOut.set(true);
+
+                harness.write(input, "new", "2");
+
+                assertThat(Uninterruptibles.awaitUninterruptibly(isInHandler, LONG))
+                        .isTrue();
+                await().atMost(LONG).until(() -> harness.read(output).size() == 1);
+                assertThat(store(app, STORE).get("new")).isEqualTo("2");
+            } finally {
+                goesOn.countDown();
+            }
+        }
+    }
+
+    @Test
     void committerLacksTheOutcome_onlyAQueryOfItsRowsWaits() throws InterruptedException {
         connect(LogKind.EMBEDDED);
         var faults = new FaultyLog();
@@ -181,15 +237,28 @@ final class QueryAfterOutputTest extends RestoreFixture {
         }
     }
 
-    @Test
-    void codeOfTheTaskMakesARoutedQuery_getsOnlyCommittedRows() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void codeOfTheTaskMakesARoutedQueryOrAsksForCommittedRows_getsNoOthers(boolean isRouted) {
         connect(LogKind.EMBEDDED);
         var started = new AtomicReference<StreamsApp>();
         var found = new CompletableFuture<String>();
         var builder = new StreamsBuilder();
         materialize(builder.<String, String>stream(input).peek((key, value) -> {
             if (key.equals("ask")) {
-                found.complete(started.get().<String, String>routedStore(STORE).get("a"));
+                var request = StateQueryRequest.inStore(STORE)
+                        .withQuery(KeyQuery.<String, String>withKey("a"))
+                        .withIsolationLevel(IsolationLevel.READ_COMMITTED);
+                found.complete(
+                        isRouted
+                                ? started.get()
+                                        .<String, String>routedStore(STORE)
+                                        .get("a")
+                                : started.get()
+                                        .query(request)
+                                        .getPartitionResults()
+                                        .get(0)
+                                        .getResult());
             }
         }));
         try (StreamsApp app = app(builder.build(), "disk", withoutCommits("READ_UNCOMMITTED"))) {

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
@@ -151,12 +152,11 @@ public final class StoreQueries {
         QueryConfig config = new QueryConfig(
                 request.executionInfoEnabled(), request.isolationLevel().orElse(IsolationLevel.READ_COMMITTED));
         try {
-            return view.get()
-                    .<QueryResult<R>>ask(
-                            store,
-                            tasks.isStandby(task.id()),
-                            opened -> opened.query(request.getQuery(), bound, config))
-                    .value();
+            Function<StateStore, QueryResult<R>> run = opened -> opened.query(request.getQuery(), bound, config);
+            boolean stale = tasks.isStandby(task.id());
+            return request.isolationLevel().equals(Optional.of(IsolationLevel.READ_COMMITTED))
+                    ? view.get().askCommitted(store, stale, run).value()
+                    : view.get().ask(store, stale, run).value();
         } catch (StreamsRebalancingException e) {
             return QueryResult.forFailure(whyNotReadable(e, request), messageOf(e));
         } catch (StateStoreMigratedException e) {

@@ -46,6 +46,14 @@ public final class CommitInFlight {
         this.consumed = consumed;
     }
 
+    /** Keeps the deadline and the success of an earlier attempt of the same commit. */
+    void continues(CommitInFlight earlier) {
+        deadlineMs.set(earlier.deadlineMs.get());
+        if (earlier.hasSucceeded) {
+            decide(true);
+        }
+    }
+
     /** Takes the outcome. An unknown one is no success. */
     public void decide(boolean isSuccess) {
         hasSucceeded = isSuccess;

@@ -106,6 +106,7 @@ public final class TaskView {
 
     /** Shows a commit before its request is sent. It replaces an earlier attempt. */
     public void committing(CommitInFlight commit) {
+        Optional.ofNullable(inFlight).ifPresent(commit::continues);
         inFlight = commit;
     }
 
@@ -245,8 +246,8 @@ public final class TaskView {
     }
 
     /**
-     * Returns a read-only view of a store's latest commit, confined to the first thread that reads it. That thread must
-     * stop reading before {@link #close} is called.
+     * Returns a read-only view of a store's latest commit, confined to the first thread that reads it. It fails once
+     * {@link #close} is called.
      *
      * @param store a store passed to {@link #add}
      */

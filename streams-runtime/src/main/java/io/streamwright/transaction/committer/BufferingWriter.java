@@ -140,6 +140,12 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     }
 
     @Override
+    public CompletableFuture<CommitResult> outcome() {
+        TaskCommit commit = pending;
+        return commit == null ? CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN) : commit.outcome();
+    }
+
+    @Override
     public @Nullable RuntimeException lastCommitError() {
         return pending == null ? null : pending.lastError();
     }

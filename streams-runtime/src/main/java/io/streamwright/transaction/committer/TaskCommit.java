@@ -81,6 +81,10 @@ final class TaskCommit {
         return next;
     }
 
+    CompletableFuture<CommitResult> outcome() {
+        return outcome.copy();
+    }
+
     boolean hasFailed() {
         return outcome.isCompletedExceptionally();
     }
