@@ -108,7 +108,8 @@ public final class StandbyPlacement {
             }
         });
         if (!lacking.isEmpty()) {
-            LOG.warn("there are too few processes for {} standbys of tasks {}", wanted, lacking);
+            // No warning: that is so during each rolling restart of a small group.
+            LOG.info("there are too few processes for {} standbys of tasks {}", wanted, lacking);
         }
     }
 

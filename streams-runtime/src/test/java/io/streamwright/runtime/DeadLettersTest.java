@@ -244,13 +244,15 @@ final class DeadLettersTest {
 
     @Test
     void deadLetterThatCannotBeWritten_failsTheTask() {
-        writeNumbered(3);
+        harness.createTopic("missing", 1);
         Properties settings = settings(new CountingProduction(true));
         settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "missing");
         settings.put(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG, "false");
 
         StreamsApp app = new StreamsApp(growing(), settings);
         app.start();
+        harness.log().topics().delete("missing");
+        writeNumbered(3);
 
         assertThat(AppHarness.awaitFailure(app))
                 .hasMessageContaining("topic=in partition=0 offset=3")
