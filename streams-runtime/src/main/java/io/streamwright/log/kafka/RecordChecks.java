@@ -120,7 +120,8 @@ final class RecordChecks {
 
     /**
      * Hashes a record to recognize it when the transaction is retried. Omits the partition, which varies between
-     * attempts for a record without a key, and the trace context, since each attempt has a span of its own.
+     * attempts for a record without a key, and the headers that each attempt writes afresh: the trace context, and the time
+     * of a dead letter.
      */
     static HashCode fingerprint(
             String topic, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
@@ -129,7 +130,7 @@ final class RecordChecks {
         FieldBytes.hash(hasher, key);
         FieldBytes.hash(hasher, value);
         for (Header header : headers) {
-            if (!TRACE_HEADER.matcher(header.key()).matches()) {
+            if (!TRACE_HEADER.matcher(header.key()).matches() && !header.key().equals(DeadLetterHeaders.TIME)) {
                 FieldBytes.hash(hasher.putUnencodedChars(header.key()), header.value());
             }
         }
