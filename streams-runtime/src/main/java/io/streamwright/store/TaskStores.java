@@ -23,7 +23,6 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.CommitInFlight;
-import io.streamwright.store.view.PendingWrites;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
@@ -585,7 +584,7 @@ public final class TaskStores implements AutoCloseable {
                     + " began to commit a transaction before the one ahead of it was decided");
         }
         stores.values().forEach(OpenStore::seal);
-        view.pending().ifPresent(PendingWrites::sealed);
+        view.sealed();
         sealedAtMs = clock.nowMs();
         sealed = true;
     }

@@ -118,6 +118,25 @@ final class TaskViewTest {
 
     @ParameterizedTest
     @EnumSource(Backend.class)
+    void taskDiscardsACommitThatQueriesHaveSeen_itStaysUntilTheRestore(Backend backend) {
+        try (TaskStores stores = open(backend)) {
+            typed(stores.store(STORE)).put("a", "1");
+            TaskSetup.write(stores);
+            stores.seal();
+            stores.committing(Map.of(INPUT, 1L)).decide(true);
+            assertThat(get(stores.view(), "a")).isEqualTo("1");
+
+            stores.rollback();
+
+            assertThat(get(stores.view(), "a")).isEqualTo("1");
+            stores.restore(STORE, List.of(), 1); // a later owner has deleted the row
+            stores.view().caughtUp();
+            assertThat(get(stores.view(), "a")).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Backend.class)
     void query_seesACommit_andNothingOfTheTransactionsBehindIt(Backend backend) {
         try (TaskStores stores = open(backend)) {
             KeyValueStore<String, String> store = TaskSetup.store(stores, STORE);

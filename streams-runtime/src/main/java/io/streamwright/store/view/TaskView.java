@@ -110,9 +110,18 @@ public final class TaskView {
         inFlight = commit;
     }
 
-    /** Notes that the uncommitted writes are gone. */
-    public void rolledBack() {
+    /** Notes that the open transaction has ended its writes. */
+    public void sealed() {
         inFlight = null;
+        pending.ifPresent(PendingWrites::sealed);
+    }
+
+    /** Notes that the task has discarded its writes. Queries may have seen those of a successful commit, so they stay until {@link #caughtUp}. */
+    public void rolledBack() {
+        CommitInFlight commit = inFlight;
+        if (commit != null && !commit.hasSucceeded()) {
+            inFlight = null;
+        }
         pending.ifPresent(PendingWrites::discarded);
     }
 
@@ -121,11 +130,6 @@ public final class TaskView {
         if (pending.isPresent()) {
             pending.get().written(store, key);
         }
-    }
-
-    /** Returns the writes for which queries wait; empty if they wait for none. */
-    public Optional<PendingWrites> pending() {
-        return pending;
     }
 
     /**
@@ -182,6 +186,7 @@ public final class TaskView {
         restoring.clear();
         write(() -> {
             consumed = wanted;
+            inFlight = null;
             become(Status.CURRENT);
         });
     }
@@ -281,7 +286,7 @@ public final class TaskView {
     }
 
     /**
-     * Runs a query on a committed snapshot of a store. If it has read entries with {@link #pending} writes, or with those of
+     * Runs a query on a committed snapshot of a store. If it has read entries with {@link PendingWrites}, or with those of
      * the commit in flight, it runs once more when they are committed.
      *
      * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
