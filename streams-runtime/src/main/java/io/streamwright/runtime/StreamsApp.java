@@ -556,7 +556,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws IllegalStateException if the application is not running
      */
     public AppProgress progress() {
-        return running().orElseThrow(this::notRunning).progress();
+        Optional<RunningApp> assembled = running();
+        validateIsRunningOrRebalancing();
+        return assembled.map(RunningApp::progress).orElse(AppProgress.NONE); // empty during the start
     }
 
     /**

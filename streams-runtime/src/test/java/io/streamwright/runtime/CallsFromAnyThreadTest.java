@@ -62,6 +62,26 @@ final class CallsFromAnyThreadTest {
         });
     }
 
+    @Test
+    void listenerAsksForProgressDuringTheStart_getsNone(@TempDir Path directory) {
+        var builder = new StreamsBuilder();
+        builder.stream("in").to("out");
+        var first = new CompletableFuture<AppProgress>();
+        try (var harness = new AppHarness(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            harness.createTopic("in", 1);
+            app.setStateListener((state, before) -> {
+                if (before == StreamsApp.State.CREATED) {
+                    first.complete(app.progress());
+                }
+            });
+
+            app.start();
+
+            assertThat(first).isCompletedWithValue(AppProgress.NONE);
+        }
+    }
+
     private static final class Run {
         private final long seed;
         private final Random random;
