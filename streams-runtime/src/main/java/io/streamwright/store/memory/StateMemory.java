@@ -48,6 +48,9 @@ public final class StateMemory {
      */
     private final Map<Member, Long> members = new ConcurrentHashMap<>();
 
+    /** The stores from which some thread is evicting in {@link #reclaim}. */
+    private final Set<Member> claimed = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
     /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
@@ -142,9 +145,21 @@ public final class StateMemory {
             if (largest == null || largest.evictableBytes() == 0) {
                 return;
             }
-            if (!largest.evict()) {
-                busy = Sets.union(busy, Set.of(largest));
+            Member next = largestExcept(Sets.union(busy, claimed));
+            // Workers evict from different stores, but wait for a large one instead of emptying many small ones.
+            Member chosen = next != null && 2 * next.evictableBytes() >= largest.evictableBytes() ? next : largest;
+            if (!evictFrom(chosen)) {
+                busy = Sets.union(busy, Set.of(chosen));
             }
+        }
+    }
+
+    private boolean evictFrom(Member member) {
+        claimed.add(member);
+        try {
+            return member.evict();
+        } finally {
+            claimed.remove(member);
         }
     }
 

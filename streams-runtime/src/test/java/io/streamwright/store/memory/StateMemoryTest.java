@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StateMemoryTest {
     private static final long BUDGET_BYTES = 1_000;
@@ -65,6 +67,52 @@ final class StateMemoryTest {
         memory.reclaimAhead();
 
         assertThat(evictions).containsExactly("first", "second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, second", "300, first"})
+    void storeIsBeingEvicted_anotherWorkerTakesTheNext_unlessThatIsMuchSmaller(long secondBytes, String chosen) {
+        var first = new Evicted("first", 800);
+        new Evicted("second", secondBytes);
+        first.meanwhile = memory::reclaim;
+
+        memory.reclaim();
+
+        assertThat(evictions).containsExactly("first", chosen);
+    }
+
+    /** Frees all of the budget, after another worker has had its turn. */
+    private final class Evicted implements StateMemory.Member {
+        private final String name;
+        private final long bytes;
+        private Runnable meanwhile = () -> {};
+
+        Evicted(String name, long bytes) {
+            this.name = name;
+            this.bytes = bytes;
+            memory.join(this, BUDGET_BYTES);
+            memory.add(bytes);
+        }
+
+        @Override
+        public long evictableBytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean evict() {
+            evictions.add(name);
+            Runnable once = meanwhile;
+            meanwhile = () -> {};
+            once.run();
+            memory.add(-memory.usedBytes());
+            return true;
+        }
+
+        @Override
+        public boolean evictAhead() {
+            return false;
+        }
     }
 
     /** Frees a byte for each eviction, once it is flushed. */
