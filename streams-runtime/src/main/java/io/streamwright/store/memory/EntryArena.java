@@ -222,6 +222,14 @@ final class EntryArena implements KeyOrder.Keys {
         chunk(address)[offset(address) + REFERENCED] = (byte) (referenced ? 1 : 0);
     }
 
+    /** Marks an entry as referenced. It writes only if it must, because that takes the entry out of the caches of other cores. */
+    void noteRead(int address) {
+        byte[] chunk = chunk(address);
+        if (chunk[offset(address) + REFERENCED] == 0) {
+            chunk[offset(address) + REFERENCED] = 1;
+        }
+    }
+
     int sizeBytes(int address) {
         return HEADER_BYTES + keyLength(address) + Math.max(0, valueLength(address));
     }

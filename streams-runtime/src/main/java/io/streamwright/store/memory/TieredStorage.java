@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import com.google.common.primitives.Ints;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
@@ -44,13 +45,17 @@ public final class TieredStorage implements CommittedStorage {
     /** Fewer changes are not worth a file of their own. */
     private static final int SMALLEST_SPILLS_PER_WRITE_BUFFER = 16;
 
+    /** One for two cores. Scans and cache misses take them all. */
+    private static final int GLOBAL_STRIPES =
+            Ints.constrainToRange(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
+
     private final CommittedStorage disk;
     private final StateMemory memory;
     private final long memoryMaxBytes;
     private final FlushLimits limits;
     private final Clock clock;
     private final WriteBehind writeBehind;
-    private final StorageLock lock = new StorageLock();
+    private final StorageLock lock;
     private final Map<String, TieredStore> stores = new LinkedHashMap<>();
 
     private long unflushedBytes;
@@ -74,6 +79,8 @@ public final class TieredStorage implements CommittedStorage {
             long memoryMaxBytes,
             FlushLimits limits,
             Clock clock) {
+        boolean isGlobal = task.subtopology() < 0;
+        this.lock = new StorageLock(isGlobal ? GLOBAL_STRIPES : 1);
         this.disk = disk;
         this.memory = memory;
         this.memoryMaxBytes = memoryMaxBytes;
@@ -187,11 +194,11 @@ public final class TieredStorage implements CommittedStorage {
 
     @Override
     public CompletableFuture<List<CommittedSnapshot>> freeze(List<String> names) {
-        lock.exclusive().lock();
+        lock.lockExclusively();
         try {
             return writeBehind.readAfterWrite(() -> disk.freeze(names).join());
         } finally {
-            lock.exclusive().unlock();
+            lock.unlockExclusively();
         }
     }
 

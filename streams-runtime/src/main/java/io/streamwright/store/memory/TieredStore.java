@@ -95,7 +95,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             EntryTable table = resident.table();
             int address = table.find(key.get());
             if (address != EntryArena.NONE) {
-                table.arena().referenced(address, true);
+                table.arena().noteRead(address);
                 return table.arena().value(address);
             }
             if (resident.coverage.covers(key.get())) {
@@ -234,7 +234,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public long approximateEntries() {
-        lock.exclusive().lock();
+        lock.lockExclusively();
         try {
             if (isComplete()) {
                 return resident.table().values();
@@ -242,7 +242,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             syncDisk();
             return disk.approximateEntries();
         } finally {
-            lock.exclusive().unlock();
+            lock.unlockExclusively();
         }
     }
 
@@ -363,8 +363,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     @Override
     public boolean evict() {
         if (writesBehind()) {
-            lock.exclusive().lock();
-        } else if (!lock.exclusive().tryLock()) {
+            lock.lockExclusively();
+        } else if (!lock.tryLockExclusively()) {
             return false;
         }
         try {
@@ -374,13 +374,13 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             });
             return true;
         } finally {
-            lock.exclusive().unlock();
+            lock.unlockExclusively();
         }
     }
 
     @Override
     public boolean evictAhead() {
-        if (!lock.exclusive().tryLock()) {
+        if (!lock.tryLockExclusively()) {
             return false;
         }
         try {
@@ -390,7 +390,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             evicting(this::evictOrWriteAhead);
             return !hasWrittenAhead;
         } finally {
-            lock.exclusive().unlock();
+            lock.unlockExclusively();
         }
     }
 
@@ -482,7 +482,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             batch.clear();
             batchBytes = 0;
             next = 0;
-            lock.exclusive().lock();
+            lock.lockExclusively();
             try {
                 if (onDisk != null) {
                     return;
@@ -502,7 +502,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     readers.add(this);
                 }
             } finally {
-                lock.exclusive().unlock();
+                lock.unlockExclusively();
             }
         }
 
@@ -587,11 +587,11 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
         @Override
         public BytesIterator iterate(KeyRange range, boolean forward) {
-            lock.exclusive().lock();
+            lock.lockExclusively();
             try {
                 return onDisk == null ? new Scan(Long.MIN_VALUE, range, forward) : onDisk.iterate(range, forward);
             } finally {
-                lock.exclusive().unlock();
+                lock.unlockExclusively();
             }
         }
 
