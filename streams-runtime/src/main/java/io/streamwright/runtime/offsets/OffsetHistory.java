@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * start. It is never used to continue from, because another instance may have committed later offsets.
  *
  * <p>Each line has a topic, its id, a partition and the last offset seen. Thread-safe: one lock, under which only bounded lookups wait.
+ * The file has a lock of its own, which is taken first.
  */
 public final class OffsetHistory {
     /** The file's name in the application's state directory. */
@@ -57,8 +59,12 @@ public final class OffsetHistory {
     /** By input partition, the checks that the start of the application has left to the opening of its task. */
     private final Map<TopicPartition, Runnable> deferred = new ConcurrentHashMap<>();
 
+    private final Object fileLock = new Object();
+
+    // Volatile: changed under the lock, and read by every worker without it.
+    private volatile boolean saveDue;
+
     private boolean unsaved;
-    private boolean saveDue;
     private long savedAtMs;
     private long retryAtMs = Long.MIN_VALUE;
 
@@ -142,20 +148,29 @@ public final class OffsetHistory {
     }
 
     /** Rewrites the file if that is due. Call it once after noting the offsets of many tasks. */
-    public synchronized void saveIfDue() {
+    public void saveIfDue() {
         if (saveDue) {
-            saveDue = false;
-            try {
-                save();
-                unsaved = false;
-                savedAtMs = clock.monotonicMs();
-            } catch (IOException e) {
-                failed(e); // a stateless application may run on a read-only file system
+            synchronized (fileLock) {
+                takeDueLines().ifPresent(this::save);
             }
         }
     }
 
-    private void failed(Exception e) {
+    private synchronized Optional<List<String>> takeDueLines() {
+        if (!saveDue) {
+            return Optional.empty();
+        }
+        saveDue = false;
+        unsaved = false;
+        savedAtMs = clock.monotonicMs();
+        List<String> lines = new ArrayList<>();
+        seen.forEach((partition, last) -> lines.add(
+                partition.topic() + " " + last.topicId() + " " + partition.partition() + " " + last.offset()));
+        return Optional.of(lines);
+    }
+
+    private synchronized void failed(Exception e) {
+        unsaved = true;
         String format = "cannot update {}, so expired offsets may go unnoticed: {}";
         if (retryAtMs == Long.MIN_VALUE) {
             LOG.warn(format, directory.resolve(FILE), e.toString());
@@ -165,13 +180,14 @@ public final class OffsetHistory {
         retryAtMs = clock.monotonicMs() + SAVE_INTERVAL_MS;
     }
 
-    private void save() throws IOException {
-        List<String> lines = new ArrayList<>();
-        seen.forEach((partition, last) -> lines.add(
-                partition.topic() + " " + last.topicId() + " " + partition.partition() + " " + last.offset()));
+    private void save(List<String> lines) {
         Collections.sort(lines);
-        Path next = Files.write(Files.createDirectories(directory).resolve(FILE + ".tmp"), lines);
-        Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Path next = Files.write(Files.createDirectories(directory).resolve(FILE + ".tmp"), lines);
+            Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            failed(e); // a stateless application may run on a read-only file system
+        }
     }
 
     private String lookUpId(String topic) {
