@@ -36,6 +36,7 @@ public enum HeapShare {
     CALL_RESULTS_OF_A_TASK(128, 8),
     /** The partial aggregates of one combining aggregation in one task. */
     COMBINED_RECORDS(512, 2),
+    /** Its maximum is that of one lane of commits. */
     UNCOMMITTED_OUTPUT(16, 64),
     PRODUCER_BUFFERS(8, 256),
     SINK_BATCHES(16, 32),
@@ -68,9 +69,14 @@ public enum HeapShare {
     }
 
     public long of(long heapBytes) {
+        return of(heapBytes, 1);
+    }
+
+    /** Returns the limit for several users together. They share the part of the heap, but each adds to the maximum. */
+    public long of(long heapBytes, int users) {
         long sharedBytes = heapBytes >= LARGE_HEAP_BYTES
                 ? heapBytes
                 : heapBytes * (2 * heapBytes + LARGE_HEAP_BYTES) / (3 * LARGE_HEAP_BYTES);
-        return Math.min(maxBytes, sharedBytes / divisor);
+        return Math.min(users * maxBytes, sharedBytes / divisor);
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Starts the commits of a worker's tasks together, and together with those of the other workers, so that they can share
+ * Starts the commits of a worker's tasks together, and together with those of the other workers of its lane, so that they can share
  * a transaction.
  *
  * <p><b>Rule: a task is due one commit interval after its first uncommitted record.</b> A short interval follows the load:
@@ -52,10 +52,14 @@ class CommitSchedule {
     }
 
     /** Called for each task that the worker has just created. */
-    void opened(Task task) {}
+    void opened(Task task) {
+        gathering.add(task.id());
+    }
 
     /** Called for each task that has closed and left the worker. */
-    void removed(Task task) {}
+    void removed(Task task) {
+        gathering.remove(task.id());
+    }
 
     /** Returns whether a task leaves its turn to others for now. */
     boolean holdsBack(Task task) {

@@ -42,11 +42,13 @@ final class HandOverSchedule extends CommitSchedule {
 
     @Override
     void opened(Task task) {
+        super.opened(task);
         inputs.put(task, HandedInput.attachTo(task));
     }
 
     @Override
     void removed(Task task) {
+        super.removed(task);
         inputs.remove(task);
         readers.remove(task);
     }

@@ -15,6 +15,7 @@ import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.transaction.TaskWriter;
+import io.streamwright.transaction.committer.CommitCapacity;
 import io.streamwright.transaction.committer.CommitterResources;
 import io.streamwright.transaction.committer.CommitterSettings;
 import io.streamwright.transaction.committer.Committers;
@@ -103,6 +104,7 @@ final class TaskWriters {
                         resources,
                         instanceName(log, membership),
                         loadOf(tasks),
+                        CommitCapacity.ofProcess(Math.min(settings.workers().count(), tasks.size())),
                         handOver,
                         log.hasSharedGroups(),
                         untraced)
@@ -169,7 +171,7 @@ final class TaskWriters {
             topics.addAll(load.changelogs());
             hasDynamicTopics |= load.hasDynamicTopics();
         }
-        return new WriterLoad(SharedCommitters.COUNT, topics, Set.of(), hasDynamicTopics);
+        return new WriterLoad(SharedCommitters.MIN_COUNT, topics, Set.of(), hasDynamicTopics);
     }
 
     private WriterLoad loadOf(TaskSpec spec) {

@@ -65,7 +65,7 @@ final class GroupCommitOnKafkaTest {
                     .filteredOn(listed -> listed.transactionalId().startsWith(tasks.id + "-")
                             && !listed.transactionalId().endsWith("-in")
                             && !listed.transactionalId().contains("deployment"))
-                    .hasSizeBetween(2, SharedCommitters.COUNT);
+                    .hasSizeBetween(2, SharedCommitters.MIN_COUNT);
         }
     }
 

@@ -109,7 +109,7 @@ final class KafkaErrorsTest {
                 processOne(app, input);
                 return !handler.told().isEmpty();
             });
-            for (int record = 0; record < SharedCommitters.COUNT; record++) {
+            for (int record = 0; record < SharedCommitters.MIN_COUNT; record++) {
                 processOne(app, input);
             }
         }

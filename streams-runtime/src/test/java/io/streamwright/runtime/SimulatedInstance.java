@@ -113,6 +113,7 @@ public final class SimulatedInstance {
                 program.services(new UUID(name.hashCode(), disksLost), directory, errors, failures),
                 program.config(),
                 connect(),
+                cluster.timeline(),
                 background,
                 blockingCalls::add);
     }
@@ -210,7 +211,7 @@ public final class SimulatedInstance {
         client.pause(durationMs);
     }
 
-    /** Stops only the worker, as a slow record does. */
+    /** Stops only the first worker, as a slow record does. */
     public void stallWorker(long durationMs) {
         workerStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
     }
@@ -304,14 +305,16 @@ public final class SimulatedInstance {
         if (process.globals().isPresent()) {
             worked |= random.nextInt(8) == 0 || process.stepGlobals();
         }
-        if (nowMs >= workerStalledUntilMs) {
-            worked |=
-                    random.nextInt(8) == 0 || process.worker().map(Worker::step).orElse(false);
-            if (isClosing && process.worker().map(Worker::isDone).orElse(true)) {
-                cluster.timeline().note(disk() + " has closed");
-                process.membership().close();
-                crash();
+        List<Worker> workers = process.workers();
+        for (Worker worker : workers) {
+            if (nowMs >= workerStalledUntilMs || worker != workers.get(0)) {
+                worked |= random.nextInt(8) == 0 || worker.step();
             }
+        }
+        if (isClosing && nowMs >= workerStalledUntilMs && workers.stream().allMatch(Worker::isDone)) {
+            cluster.timeline().note(disk() + " has closed");
+            process.membership().close();
+            crash();
         }
         return worked;
     }
@@ -343,7 +346,7 @@ public final class SimulatedInstance {
     public boolean isSteady() {
         return isUp()
                 && !isClosing
-                && process.worker().isPresent()
+                && !process.workers().isEmpty()
                 && blockingCalls.isEmpty()
                 && cluster.timeline().elapsedMs() >= requestsStalledUntilMs
                 && cluster.timeline().elapsedMs() >= Math.max(workerStalledUntilMs, committersStalledUntilMs)
@@ -358,7 +361,11 @@ public final class SimulatedInstance {
 
     /** Returns the tasks that the process has, including closed ones that it has not given up yet. */
     public Collection<Task> tasks() {
-        return isUp() ? process.worker().<Collection<Task>>map(Worker::tasks).orElse(List.of()) : List.of();
+        return isUp()
+                ? process.workers().stream()
+                        .flatMap(worker -> worker.tasks().stream())
+                        .toList()
+                : List.of();
     }
 
     public StateStore globalStore(String store) {

@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.simulated.SimulatedThread;
+import io.streamwright.log.simulated.Timeline;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
@@ -11,6 +12,7 @@ import io.streamwright.loop.SteppedLoops;
 import io.streamwright.task.graph.SharedWork;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
 /** One run of a {@link SimulatedInstance}: the {@link InstanceStart} of production, and a turn for each thread that it would start. It runs no standby tasks. */
@@ -22,24 +24,31 @@ final class SimulatedProcess {
     private final SteppedLoops followers = new SteppedLoops();
     private final SteppedLoops periodic = new SteppedLoops();
     private final SimulatedThread start;
+    private final Timeline timeline;
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
     // Null until the start has come that far.
     private RunningApp app;
     private Globals globals;
-    private Worker worker;
 
     private record Globals(GlobalLoop loop, Runnable startWorkers) {}
 
     SimulatedProcess(
-            AppServices services, StreamsConfig config, LogClient log, Executor background, Executor blockingCalls) {
+            AppServices services,
+            StreamsConfig config,
+            LogClient log,
+            Timeline timeline,
+            Executor background,
+            Executor blockingCalls) {
         this.services = services;
+        this.timeline = timeline;
         var threads = new InstanceThreads(
                 new LoopsByName(),
                 periodic,
                 background,
                 new SharedWork(blockingCalls),
                 started -> {
-                    worker = started;
+                    workers.add(started);
                     started.start();
                 },
                 (loop, startWorkers, abandonWorkers) -> globals = new Globals(loop, startWorkers));
@@ -72,9 +81,9 @@ final class SimulatedProcess {
         return app.parts().joined().membership();
     }
 
-    /** Returns the worker, once the global stores are restored. */
-    Optional<Worker> worker() {
-        return Optional.ofNullable(worker);
+    /** Returns the workers, once the global stores are restored. */
+    List<Worker> workers() {
+        return workers;
     }
 
     Optional<GlobalLoop> globals() {
@@ -84,7 +93,7 @@ final class SimulatedProcess {
     boolean stepGlobals() {
         boolean worked = nowMs() >= globals.loop.waitsUntilMs()
                 && globals.loop.step(nowMs()); // a step would sleep during a backoff
-        if (worker == null && globals.loop.isReady()) {
+        if (workers.isEmpty() && globals.loop.isReady()) {
             globals.startWorkers.run();
         }
         return worked;
@@ -103,7 +112,7 @@ final class SimulatedProcess {
     }
 
     boolean stepCommitters() {
-        return committers.step(nowMs());
+        return timeline.onOtherCores(() -> committers.step(nowMs()));
     }
 
     private long nowMs() {
@@ -116,7 +125,7 @@ final class SimulatedProcess {
         if (hasStarted()) {
             app.parts().workers().abandon();
         }
-        worker().ifPresent(Worker::close);
+        workers.forEach(Worker::close);
         globals().ifPresent(GlobalLoop::close);
         cleanup.run();
     }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 final class MemberRebalances implements GroupAssignor.Rebalances {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRebalances.class);
 
-    /** Enough for a usual transaction, and little for a failover that meets a stalled one. */
-    private static final Duration JOIN_DELAY_LIMIT = Duration.ofMillis(500);
+    /** Half of the shortest session that brokers allow by default. A transaction that stalls ends its delay sooner. */
+    private static final Duration JOIN_DELAY_LIMIT = Duration.ofSeconds(3);
 
     private final JoinDelays delays = new JoinDelays(JOIN_DELAY_LIMIT);
     private final String protocol;

@@ -1,7 +1,5 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.TransactionalWriter;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +21,10 @@ class Bundle {
         this.stalled = Set.copyOf(stalled);
     }
 
-    /** Appends the records of the selected partitions to a writer's transaction, and returns their number. */
-    long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
-        List<RecordBuffer.Unwritten> buffers = new ArrayList<>();
-        for (TaskCommit commit : commits) {
-            buffers.add(commit.records.read(selected));
-        }
-        return RecordBuffer.merge(buffers, writer);
+    /** Starts reading the records of the selected partitions. */
+    MergedRecords read(Predicate<TopicPartition> selected) {
+        return new MergedRecords(
+                commits.stream().map(commit -> commit.records.read(selected)).toList());
     }
 
     /** Returns why one of the commits must never succeed together with just these others; empty if it may. */

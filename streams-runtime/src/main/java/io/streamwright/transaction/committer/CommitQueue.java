@@ -1,18 +1,14 @@
 package io.streamwright.transaction.committer;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.BiMap;
-import com.google.common.collect.EnumHashBiMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
-import java.util.ArrayDeque;
+import io.streamwright.transaction.committer.MainLanes.MainLane;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,27 +20,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the commits that wait for a committer, and decides which of them share a transaction.
  *
- * <p>Each commit is in one {@link Lane}, and each lane has at most one transaction in flight. There are as many
- * committers as lanes, so a lane that is slow or stuck delays no other. A slower broker makes the bundles larger, never
- * more numerous.
+ * <p>Each commit is in one {@link Lane}: ordinary commits in the {@link MainLanes}, and others in one of three side lanes. There are as
+ * many committers as lanes, so a lane that is slow or stuck delays no other. A slower broker makes the bundles larger, never more numerous.
  *
- * <p>Two committers are enough while all goes well: one sends while the other checks its last transaction. The others open their
- * producers at the first sign of trouble, which includes work that neither of the two takes, and keep them.
+ * <p>While all goes well, the main lanes need one committer more than their number: it sends while another checks its last
+ * transaction. The others open their producers at the first sign of trouble, which includes work that nobody takes. All keep them.
  *
  * <p>Thread-safe: one lock, under which nothing blocks. Times are milliseconds of a monotonic clock.
  */
 final class CommitQueue {
-    private static final int USUAL_COMMITTERS = 2;
-    private static final Lane[] LANES = Lane.values();
+    static final int SIDE_LANES = 3;
 
-    private final Gathering gathering;
+    final AppendCost appendCost;
+    private final MainLanes mainLanes;
+
+    /** Commits that write to a partition that has stopped acknowledging records. */
+    private final Lane stalledLane = new Lane(/* merges= */ true);
+
+    /** The halves of bundles that have failed. */
+    private final Lane splitLane = new Lane(/* merges= */ false);
+
+    /** Very large commits, and those of tasks whose last commit failed. */
+    private final Lane aloneLane = new Lane(/* merges= */ false);
+
+    private final Iterable<Lane> lanes;
     private final LongSupplier clockMs;
     private final List<Signal> committers;
-
-    /** The commits that are ready to go. Those of one batch stay together, unless a partition stalls. */
-    private final Map<Lane, Deque<List<TaskCommit>>> waiting = new EnumMap<>(Lane.class);
-
-    private final BiMap<Lane, Bundle> inFlight = EnumHashBiMap.create(Lane.class);
     private final Set<TopicPartition> stalled = new HashSet<>();
 
     /** The idle committers by number. */
@@ -61,26 +62,34 @@ final class CommitQueue {
     /**
      * Creates an empty queue.
      *
-     * @param gatherings creates the gathering from its lock and the action that wakes a committer
-     * @param committers wakes each of them
+     * @param gatherings creates the gathering of a main lane from its lock and the action that wakes a committer
+     * @param committers wakes each of them, including those that further workers will bring
      */
-    CommitQueue(BiFunction<Object, Runnable, Gathering> gatherings, LongSupplier clockMs, List<Signal> committers) {
+    CommitQueue(
+            BiFunction<Object, Runnable, Gathering> gatherings,
+            AppendCost cost,
+            MainLanes.Limits limits,
+            LongSupplier clockMs,
+            List<Signal> committers) {
+        this.appendCost = cost;
         this.clockMs = clockMs;
         this.committers = committers;
-        this.gathering = gatherings.apply(this, this::wakeCommitter);
-        for (Lane lane : LANES) {
-            waiting.put(lane, new ArrayDeque<>());
-        }
+        this.mainLanes = new MainLanes(() -> gatherings.apply(this, this::wakeCommitter), cost, limits);
+        this.lanes = Iterables.concat(mainLanes.all(), List.of(stalledLane, splitLane, aloneLane));
     }
 
     /** Returns how many of the committers, from the first, should have a producer. */
     synchronized int neededCommitters() {
-        return allNeededFromMs <= clockMs.getAsLong() ? committers.size() : USUAL_COMMITTERS;
+        return mainLanes.all().size() + (allNeededFromMs <= clockMs.getAsLong() ? SIDE_LANES : 1);
     }
 
     /** Returns from when a committer should have a producer, unless it is woken. */
     synchronized long neededFromMs(int committer) {
-        return committer < USUAL_COMMITTERS ? SteppedLoop.AT_ONCE : allNeededFromMs;
+        int beyondMainLanes = committer - mainLanes.all().size();
+        if (beyondMainLanes >= SIDE_LANES) {
+            return SteppedLoop.NEVER;
+        }
+        return beyondMainLanes < 1 ? SteppedLoop.AT_ONCE : allNeededFromMs;
     }
 
     synchronized void needAllCommitters() {
@@ -90,12 +99,21 @@ final class CommitQueue {
     private void needAllCommittersFrom(long timeMs) {
         if (timeMs < allNeededFromMs) {
             allNeededFromMs = timeMs;
-            committers.forEach(Signal::raise);
+            wakeAllCommitters();
         }
     }
 
-    Gathering gathering() {
-        return gathering;
+    void wakeAllCommitters() {
+        committers.forEach(Signal::raise);
+    }
+
+    /** Adds a worker to the first lane. */
+    synchronized Gathering.Attendee attend(Runnable wake) {
+        return mainLanes.first().gathering.attend(wake);
+    }
+
+    synchronized int workers() {
+        return mainLanes.workers();
     }
 
     /**
@@ -104,10 +122,17 @@ final class CommitQueue {
      * @param alone whether it is likely to delay or fail a bundle
      */
     synchronized void add(TaskCommit commit, boolean alone) {
-        enqueue(alone ? Lane.ALONE : Lane.MAIN, List.of(commit));
-        if (!alone) {
-            gathering.commitArrived(clockMs.getAsLong());
+        if (alone) {
+            enqueue(aloneLane, List.of(commit));
+        } else {
+            MainLane lane = mainLanes.of(commit);
+            enqueue(lane, List.of(commit));
+            lane.gathering.commitArrived(clockMs.getAsLong());
         }
+    }
+
+    private void enqueueInMainLanes(List<TaskCommit> commits) {
+        Multimaps.asMap(Multimaps.index(commits, mainLanes::of)).forEach(this::enqueue);
     }
 
     private void enqueue(Lane lane, List<TaskCommit> commits) {
@@ -121,32 +146,28 @@ final class CommitQueue {
             }
         }
         append(lane, free);
-        append(Lane.STALLED, apart);
+        append(stalledLane, apart);
     }
 
     private void append(Lane lane, List<TaskCommit> commits) {
         if (commits.isEmpty()) {
             return;
         }
-        if (lane != Lane.MAIN) {
+        if (!(lane instanceof MainLane)) {
             needAllCommitters();
         }
-        Deque<List<TaskCommit>> batches = batches(lane);
-        if (batches.isEmpty()) {
+        if (lane.waiting.isEmpty()) {
             changed(lane);
         }
-        batches.add(commits);
+        lane.waiting.add(commits);
     }
 
     /** Reacts to a lane that has got work or has become free. */
     private void changed(Lane lane) {
-        if (inFlight.containsKey(lane)) {
-            return;
+        if (lane.inFlight == null) {
+            lane.prepare(clockMs.getAsLong());
+            wakeCommitter();
         }
-        if (lane == Lane.MAIN) {
-            gathering.start(clockMs.getAsLong());
-        }
-        wakeCommitter();
     }
 
     private void wakeCommitter() {
@@ -155,10 +176,6 @@ final class CommitQueue {
         } else {
             committers.get(idle.first()).raise();
         }
-    }
-
-    private Deque<List<TaskCommit>> batches(Lane lane) {
-        return requireNonNull(waiting.get(lane));
     }
 
     /** Leaves the next bundles to the other committers, until this one asks again. */
@@ -179,19 +196,27 @@ final class CommitQueue {
             }
             return null;
         }
-        for (Lane lane : LANES) {
-            if (lane == Lane.MAIN ? gathering.isComplete(batches(lane), nowMs) : dueMs(lane) <= nowMs) {
-                Bundle bundle = nextBundle(lane);
-                if (lane == Lane.MAIN) {
-                    gathering.sent(nowMs);
-                }
-                inFlight.put(lane, bundle);
+        for (Lane lane : lanes) {
+            if (lane.isDue(nowMs)) {
                 idle.remove(committer);
+                if (lane instanceof MainLane main) {
+                    divide(main, nowMs);
+                }
+                Bundle bundle = bundleOf(lane.next(nowMs));
+                lane.inFlight = bundle;
                 wakeIfDue();
                 return bundle;
             }
         }
         return null;
+    }
+
+    private void divide(MainLane lane, long nowMs) {
+        int before = mainLanes.all().size();
+        enqueueInMainLanes(mainLanes.divide(lane, nowMs));
+        if (mainLanes.all().size() > before) {
+            wakeAllCommitters();
+        }
     }
 
     /** Wakes the first idle committer, which may have changed, if there is work for it. */
@@ -211,38 +236,30 @@ final class CommitQueue {
 
     private long nextDueMs() {
         long dueMs = SteppedLoop.NEVER;
-        for (Lane lane : LANES) {
-            dueMs = Math.min(dueMs, dueMs(lane));
+        for (Lane lane : lanes) {
+            dueMs = Math.min(dueMs, lane.dueMs());
         }
         return dueMs;
     }
 
-    private long dueMs(Lane lane) {
-        if (lane == Lane.MAIN) {
-            return gathering.endMs();
-        }
-        return inFlight.containsKey(lane) || batches(lane).isEmpty() ? SteppedLoop.NEVER : SteppedLoop.AT_ONCE;
-    }
-
-    private Bundle nextBundle(Lane lane) {
-        Deque<List<TaskCommit>> batches = batches(lane);
-        List<TaskCommit> commits = new ArrayList<>();
-        while ((lane.merges || commits.isEmpty()) && !batches.isEmpty()) {
-            commits.addAll(batches.remove());
-        }
+    private Bundle bundleOf(List<TaskCommit> commits) {
         commits.removeIf(TaskCommit::isWithdrawn);
         Set<TopicPartition> written = new HashSet<>();
         if (!stalled.isEmpty()) {
             commits.forEach(commit -> written.addAll(commit.records.partitions));
             written.retainAll(stalled);
         }
-        return gathering.bundle(commits, written);
+        return mainLanes.first().gathering.bundle(commits, written);
     }
 
     /** Ends a bundle's transaction, and queues those of its commits that are to be sent again. */
     synchronized void finish(Bundle bundle, List<TaskCommit> again) {
         Lane lane = release(bundle);
-        enqueue(lane == Lane.STALLED ? Lane.MAIN : lane, again);
+        if (lane == splitLane || lane == aloneLane) {
+            enqueue(lane, again);
+        } else {
+            enqueueInMainLanes(again);
+        }
         wakeIfDue();
     }
 
@@ -250,16 +267,17 @@ final class CommitQueue {
     synchronized void split(Bundle bundle) {
         finish(bundle, List.of());
         List<TaskCommit> commits = bundle.commits;
-        append(Lane.SPLIT, commits.subList(0, commits.size() / 2));
-        append(Lane.SPLIT, commits.subList(commits.size() / 2, commits.size()));
+        append(splitLane, commits.subList(0, commits.size() / 2));
+        append(splitLane, commits.subList(commits.size() / 2, commits.size()));
     }
 
     private Lane release(Bundle bundle) {
-        Lane lane = requireNonNull(inFlight.inverse().remove(bundle));
-        if (lane == Lane.MAIN) {
-            gathering.ended(clockMs.getAsLong());
+        Lane lane = Iterables.find(lanes, each -> each.inFlight == bundle);
+        lane.release(clockMs.getAsLong());
+        if (lane instanceof MainLane main) {
+            enqueueInMainLanes(mainLanes.merge(main));
         }
-        if (!batches(lane).isEmpty()) {
+        if (!lane.waiting.isEmpty()) {
             changed(lane);
         }
         return lane;
@@ -268,24 +286,26 @@ final class CommitQueue {
     /**
      * Notes that a bundle waits for partitions that do not acknowledge. Commits that write to them are set apart from
      * now on, and so is the bundle if there is room.
+     *
+     * @return false if the bundle still occupies its lane
      */
-    synchronized void stalled(Bundle bundle, Set<TopicPartition> partitions) {
+    synchronized boolean stalled(Bundle bundle, Set<TopicPartition> partitions) {
         needAllCommitters();
-        if (!inFlight.containsKey(Lane.STALLED)) {
+        if (stalledLane.inFlight == null) {
             release(bundle);
-            inFlight.put(Lane.STALLED, bundle);
+            stalledLane.inFlight = bundle;
         }
         stalled.removeAll(bundle.stalled);
         stalled.addAll(partitions);
-        reconsider(Lane.MAIN, Lane.MAIN);
-        reconsider(Lane.STALLED, Lane.MAIN);
+        reconsiderAll();
+        return stalledLane.inFlight == bundle;
     }
 
     /** Notes that the partitions of a bundle have acknowledged all its records. */
     synchronized void acknowledged(Bundle bundle) {
         if (!stalled.isEmpty()) {
             bundle.commits.forEach(commit -> commit.records.partitions.forEach(stalled::remove));
-            reconsider(Lane.STALLED, Lane.MAIN);
+            enqueueInMainLanes(stalledLane.removeAll());
         }
     }
 
@@ -295,21 +315,19 @@ final class CommitQueue {
             unavailable = partitions;
             List<TaskCommit> before = List.copyOf(held);
             held.clear();
-            reconsider(Lane.MAIN, Lane.MAIN);
-            reconsider(Lane.STALLED, Lane.MAIN);
-            enqueue(Lane.MAIN, before);
+            reconsiderAll();
+            enqueueInMainLanes(before);
         }
     }
 
-    private void reconsider(Lane from, Lane to) {
-        List<TaskCommit> commits = batches(from).stream().flatMap(List::stream).toList();
-        batches(from).clear();
-        enqueue(to, commits);
+    private void reconsiderAll() {
+        mainLanes.all().forEach(lane -> enqueue(lane, lane.removeAll()));
+        enqueueInMainLanes(stalledLane.removeAll());
     }
 
     synchronized boolean hasCommits() {
-        return waiting.values().stream()
-                .flatMap(Deque::stream)
+        return Streams.stream(lanes)
+                .flatMap(lane -> lane.waiting.stream())
                 .flatMap(List::stream)
                 .anyMatch(commit -> !commit.isWithdrawn());
     }
@@ -328,27 +346,8 @@ final class CommitQueue {
     void delayAll(RuntimeException error) {
         List<TaskCommit> commits = new ArrayList<>();
         synchronized (this) {
-            waiting.values().forEach(batches -> batches.forEach(commits::addAll));
+            lanes.forEach(lane -> lane.waiting.forEach(commits::addAll));
         }
         commits.forEach(commit -> commit.delayed(error));
-    }
-
-    /** A kind of commits that must not wait for the other kinds. */
-    enum Lane {
-        /** All commits that give no reason for another lane. */
-        MAIN(true),
-        /** Commits that write to a partition that has stopped acknowledging records. */
-        STALLED(true),
-        /** The halves of bundles that have failed. */
-        SPLIT(false),
-        /** Very large commits, and those of tasks whose last commit failed. */
-        ALONE(false);
-
-        /** Whether all waiting commits go in one transaction. */
-        private final boolean merges;
-
-        Lane(boolean merges) {
-            this.merges = merges;
-        }
     }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -56,6 +57,9 @@ final class Committer implements SteppedLoop {
     private static final long CHECK_INTERVAL_MS = StallLimit.MIN_MS / 8;
 
     private static final long SETTLE_PAUSE_MS = 20;
+
+    /** How often a committer that is appending looks whether a rebalance waits for it. */
+    private static final long REBALANCE_CHECK_NANOS = 50_000_000;
 
     private final int number;
     private final ProducerSource producers;
@@ -198,7 +202,7 @@ final class Committer implements SteppedLoop {
             write(current);
         } else {
             // These go first, so that the open transaction does not hold back the readers of other partitions.
-            append(current, true);
+            append(current, current.bundle.read(current.bundle.stalled::contains), () -> true);
             watch(State.PROBING, writer().flush());
         }
     }
@@ -215,28 +219,55 @@ final class Committer implements SteppedLoop {
         return commit.memberSince == shared.membership().memberSince();
     }
 
-    /** A rebalance waits for the offsets. If it has begun, they go first, so that their refusal aborts no records. */
+    /**
+     * A rebalance waits for the offsets. Once it has begun, they go before the remaining records, so that their refusal aborts none. They
+     * do not always go first, because they would then be pending most of the time.
+     */
     private void write(Attempt current) {
         Optional<Runnable> delay = shared.membership().delayRebalance();
-        if (delay.isEmpty()) {
+        current.endRebalanceDelay = delay.orElse(() -> {});
+        long before = current.records;
+        if (delay.isEmpty() || !append(current, current.unstalledRecords(), () -> !isRebalancing())) {
             writer().addOffsets(current.bundle.offsets(), shared.membership());
             watch(State.SENDING_OFFSETS, writer().flush());
             return;
         }
-        current.endRebalanceDelay = delay.get();
-        if (append(current, false)) {
+        if (current.records > before) {
             var unused = writer().flush(); // before the offsets, so that a stall shows which of the two it is
         }
         writer().addOffsets(current.bundle.offsets(), shared.membership());
         commit(current);
     }
 
-    /** Appends the records for the stalled partitions or for the others, and returns whether there were any. */
-    private boolean append(Attempt current, boolean stalled) {
+    private boolean isRebalancing() {
+        Optional<Runnable> delay = shared.membership().delayRebalance();
+        delay.ifPresent(Runnable::run);
+        return delay.isEmpty();
+    }
+
+    /**
+     * Appends records, and returns whether that was all of them.
+     *
+     * @param goesOn is asked now and then
+     */
+    private boolean append(Attempt current, MergedRecords records, BooleanSupplier goesOn) {
         try {
-            long records = current.bundle.writeTo(writer(), to -> current.bundle.stalled.contains(to) == stalled);
-            current.records += records;
-            return records > 0;
+            long uncheckedNanos = 0;
+            while (records.hasNext()) {
+                if (uncheckedNanos >= REBALANCE_CHECK_NANOS) {
+                    if (!goesOn.getAsBoolean()) {
+                        return false;
+                    }
+                    uncheckedNanos = 0;
+                }
+                long startNanos = shared.clock().nanoTime();
+                int appended = records.appendChunk(writer());
+                long nanos = shared.clock().nanoTime() - startNanos;
+                queue.appendCost.appended(appended, nanos);
+                uncheckedNanos += nanos;
+                current.records += appended;
+            }
+            return true;
         } catch (RuntimeException failure) {
             // The task's own check will reject the record when it is produced again, and call the production handler.
             throw LogCallFailedException.beforeWriting(
@@ -255,7 +286,8 @@ final class Committer implements SteppedLoop {
         if (state == State.PROBING) {
             write(attempt());
         } else {
-            append(attempt(), false);
+            attempt().endRebalanceDelay.run();
+            append(attempt(), attempt().unstalledRecords(), () -> true);
             commit(attempt());
         }
     }
@@ -298,13 +330,15 @@ final class Committer implements SteppedLoop {
         }
         current.silentSinceMs = nowMs;
         Set<TopicPartition> silent = unacknowledged.keySet();
+        current.endRebalanceDelay.run();
+        boolean isApart;
         synchronized (current) {
             if (current.commitDeadlineMs != NEVER) {
                 return; // they have just been acknowledged
             }
-            queue.stalled(current.bundle, silent);
+            isApart = queue.stalled(current.bundle, silent);
         }
-        if (!(hasExpired || holdsUpACommit(silent)) || !current.giveUpUnlessDecided()) {
+        if (!(hasExpired || holdsUpACommit(silent, isApart)) || !current.giveUpUnlessDecided()) {
             return;
         }
         if (hasExpired) {
@@ -319,10 +353,10 @@ final class Committer implements SteppedLoop {
 
     /**
      * Returns whether another commit would end or be visible sooner without this transaction: one of its own that does
-     * not write to the silent partitions, or any whose records follow its records in a partition that works. Waiting for
-     * offsets that will never be accepted holds up all.
+     * not write to the silent partitions, any whose records follow its records in a partition that works, or the next of its lane.
+     * Waiting for offsets that will never be accepted holds up all.
      */
-    private boolean holdsUpACommit(Set<TopicPartition> silent) {
+    private boolean holdsUpACommit(Set<TopicPartition> silent, boolean hasLeftItsLane) {
         Bundle bundle = attempt().bundle;
         if (silent.isEmpty()) {
             try {
@@ -332,8 +366,9 @@ final class Committer implements SteppedLoop {
                 return false;
             }
         }
-        return bundle.waitingFor(silent).size() < bundle.commits.size()
-                || (state == State.COMMITTING && bundle.writesBeside(silent));
+        return !hasLeftItsLane
+                || bundle.waitingFor(silent).size() < bundle.commits.size()
+                || (state != State.PROBING && bundle.writesBeside(silent));
     }
 
     /** Gives up a transaction that has reached its timeout. */
@@ -630,7 +665,7 @@ final class Committer implements SteppedLoop {
         IDLE,
         /** Only the records for stalled partitions have been written. Ends when they are acknowledged. */
         PROBING,
-        /** During a rebalance, the offsets have been sent before the records. Ends when they are accepted. */
+        /** During a rebalance, the offsets have been sent before the remaining records. Ends when they are accepted. */
         SENDING_OFFSETS,
         /** All records and offsets have been written, and the writer commits once they are acknowledged. */
         COMMITTING,
@@ -651,6 +686,7 @@ final class Committer implements SteppedLoop {
         private final long expiryMs;
         private boolean isBegun;
         private long records;
+        private @Nullable MergedRecords unstalled;
         private long silentSinceMs;
         private @Nullable Map<TopicPartition, Long> unacknowledged;
         private int commitFailures;
@@ -667,6 +703,14 @@ final class Committer implements SteppedLoop {
         Attempt(Bundle bundle, long expiryMs) {
             this.bundle = bundle;
             this.expiryMs = expiryMs;
+        }
+
+        /** Returns the records for the partitions that have not stalled, as far as they are yet to be appended. */
+        MergedRecords unstalledRecords() {
+            if (unstalled == null) {
+                unstalled = bundle.read(partition -> !bundle.stalled.contains(partition));
+            }
+            return unstalled;
         }
 
         /** Returns whether the transaction is given up, and so will never commit. */

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * The settings of an instance's committers.
  *
  * @param openTimeout how long one attempt to open a transactional id or a task may take
- * @param bufferBytes the heap for the uncommitted records of all tasks
+ * @param bufferBytes the heap for the uncommitted records of all tasks, if they have one lane
  * @param overflowDirectory where the records of a transaction go that exceeds its part of {@code bufferBytes}
  */
 public record CommitterSettings(
@@ -24,8 +24,17 @@ public record CommitterSettings(
         long bufferBytes,
         Path overflowDirectory,
         ErrorRules errors) {
-    /** Includes the spare ones. Other instances and later runs end the transactions of these. */
-    private static final int IDS_PER_COMMITTER = 16;
+    /** Includes the spare ones. Other instances and later runs end the transactions of these, and so do earlier releases. */
+    static final int SHARED_IDS = 64;
+
+    BufferBudget newBudget() {
+        return new BufferBudget(bufferBytes, bundleTime().dividedBy(2), overflowDirectory);
+    }
+
+    /** Returns how long the records of a bundle should take to append at most. */
+    Duration bundleTime() {
+        return transactionTimeout.dividedBy(10);
+    }
 
     WriterOptions writer(String transactionalId, WriterLoad load) {
         return new WriterOptions(
@@ -42,15 +51,15 @@ public record CommitterSettings(
         return sharedIdPrefix(task.toString()) + number;
     }
 
-    /** Returns the transactional ids of a shared committer of an instance, the usual one first. */
-    List<String> sharedIds(String instance, int committer) {
-        return sharedIds(instance, committer, 0);
+    /** Returns the transactional ids from which the shared committers of an instance draw at first. */
+    List<String> sharedIds(String instance) {
+        return sharedIds(instance, 0, SHARED_IDS);
     }
 
-    /** Returns as many of its ids, after skipping some. There is no last one. */
-    List<String> sharedIds(String instance, int committer, int skipped) {
-        return IntStream.range(skipped, skipped + IDS_PER_COMMITTER)
-                .mapToObj(spare -> sharedIdPrefix(instance) + (committer + spare * SharedCommitters.COUNT))
+    /** Returns some of those ids, or further ones. There is no last one. */
+    List<String> sharedIds(String instance, int first, int count) {
+        return IntStream.range(first, first + count)
+                .mapToObj(number -> sharedIdPrefix(instance) + number)
                 .toList();
     }
 

@@ -116,9 +116,7 @@ final class DepartedInstances implements SteppedLoop {
         for (String departed : Sets.difference(instances, present)) {
             maybeOlder.add(departed);
             unlisted.add(shared.settings().sharedIdPrefix(departed));
-            for (int committer = 0; committer < SharedCommitters.COUNT; committer++) {
-                unsettled.addAll(shared.settings().sharedIds(departed, committer));
-            }
+            unsettled.addAll(shared.settings().sharedIds(departed));
         }
         for (String instance : present) { // one that has returned settles its ids itself
             unsettled.removeIf(id -> id.startsWith(shared.settings().sharedIdPrefix(instance))

@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.loop.SteppedLoop;
+import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Lets the workers of an instance seal their tasks' transactions together, just before the next bundle is sent. Sealing
+ * Lets the workers of a lane seal their tasks' transactions together, just before the next bundle is sent. Sealing
  * earlier would gain nothing, and later records would have to wait for one more bundle.
  *
  * <p>The first commit starts the gathering, which calls all workers. It ends when they have responded, or when no
@@ -26,7 +27,7 @@ public class Gathering {
     final Object lock;
     final Runnable wakeCommitter;
     final Set<Attendee> awaited = new HashSet<>();
-    private final List<Attendee> workers = new ArrayList<>();
+    final List<Attendee> workers = new ArrayList<>();
 
     /** The number of the last call to the workers. */
     long lastCall = -1;
@@ -53,7 +54,7 @@ public class Gathering {
      * @param wake makes the worker look at its attendee soon; called at most once between two looks
      */
     public Attendee attend(Runnable wake) {
-        return added(new Attendee(wake));
+        return added(new Attendee(this, wake));
     }
 
     final <A extends Attendee> A added(A worker) {
@@ -127,27 +128,58 @@ public class Gathering {
         }
     }
 
-    /** One worker's part in the gatherings. */
-    public class Attendee {
+    /** One worker's part in the gatherings of its lane. */
+    public static class Attendee {
         final Runnable wake;
+        final Set<TaskId> tasks = new HashSet<>();
+        private final Object lock;
+        private Gathering gathering;
         long answered;
         boolean isWaiting;
 
-        Attendee(Runnable wake) {
+        Attendee(Gathering gathering, Runnable wake) {
+            this.gathering = gathering;
+            this.lock = gathering.lock;
             this.wake = wake;
+        }
+
+        /** Makes a task's commits follow this worker from lane to lane. */
+        public final void add(TaskId task) {
+            synchronized (lock) {
+                tasks.add(task);
+            }
+        }
+
+        public final void remove(TaskId task) {
+            synchronized (lock) {
+                tasks.remove(task);
+            }
+        }
+
+        /** Changes the worker's lane. A call that it has not answered stays open, so it is not woken twice. */
+        final void moveTo(Gathering next) {
+            boolean wasCalled = isCalled();
+            leave();
+            gathering = next;
+            next.workers.add(this);
+            answered = wasCalled ? next.lastCall - 1 : next.lastCall;
+            if (isWaiting) {
+                isWaiting = false;
+                wake.run();
+            }
         }
 
         /** Returns whether the workers were called since the last {@link #responded}. */
         public final boolean isCalled() {
             synchronized (lock) {
-                return answered < lastCall;
+                return answered < gathering.lastCall;
             }
         }
 
         /** Returns whether the last bundle is still under way. If so, the worker is woken when it ends. */
         public boolean mustWait() {
             synchronized (lock) {
-                isWaiting = isSending;
+                isWaiting = gathering.isSending;
                 return isWaiting;
             }
         }
@@ -155,16 +187,16 @@ public class Gathering {
         /** Returns when the last bundle's transaction ended; {@link Long#MIN_VALUE} before the first. */
         public final long lastEndMs() {
             synchronized (lock) {
-                return endedMs;
+                return gathering.endedMs;
             }
         }
 
         /** Says that the worker has added all commits that it has for the last call. */
         public final void responded() {
             synchronized (lock) {
-                answered = lastCall;
-                if (awaited.remove(this) && awaited.isEmpty()) {
-                    wakeCommitter.run();
+                answered = gathering.lastCall;
+                if (gathering.awaited.remove(this) && gathering.awaited.isEmpty()) {
+                    gathering.wakeCommitter.run();
                 }
             }
         }
@@ -172,7 +204,7 @@ public class Gathering {
         /** Removes the worker. */
         public final void leave() {
             synchronized (lock) {
-                workers.remove(this);
+                gathering.workers.remove(this);
                 responded();
             }
         }

@@ -1,6 +1,5 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.transaction.Offer;
 import io.streamwright.transaction.RewindException;
 import java.util.HashMap;
@@ -31,12 +30,10 @@ final class HandOverBundle extends Bundle {
     }
 
     @Override
-    long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
-        return RecordBuffer.merge(
-                commits.stream()
-                        .map(commit -> OfferingBuffer.of(commit).readWithout(taken, selected))
-                        .toList(),
-                writer);
+    MergedRecords read(Predicate<TopicPartition> selected) {
+        return new MergedRecords(commits.stream()
+                .map(commit -> OfferingBuffer.of(commit).readWithout(taken, selected))
+                .toList());
     }
 
     @Override

@@ -54,12 +54,18 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     // Volatile: set by the task's thread.
     private volatile boolean closed;
 
-    OwnCommitter(TaskId task, WriterLoad load, CommitterResources shared, Loops loops, Consumer<OwnCommitter> onClose) {
+    OwnCommitter(
+            TaskId task,
+            WriterLoad load,
+            CommitterResources shared,
+            AppendCost cost,
+            Loops loops,
+            Consumer<OwnCommitter> onClose) {
         this.task = task;
         this.shared = shared;
         this.loops = loops;
         this.onClose = onClose;
-        this.queue = new CommitQueue(Gathering::new, shared::nowMs, List.of(signal));
+        this.queue = new CommitQueue(Gathering::new, cost, MainLanes.Limits.UNDIVIDED, shared::nowMs, List.of(signal));
         this.openings = new TaskOpenings(shared, none -> {}, signal::raise);
         this.committer = new Committer(
                 0,

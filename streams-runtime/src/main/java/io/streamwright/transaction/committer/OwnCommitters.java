@@ -26,15 +26,14 @@ public final class OwnCommitters implements Committers {
     public OwnCommitters(CommitterResources resources, Loops loops) {
         this.resources = resources;
         this.loops = loops;
-        this.budget = new BufferBudget(
-                resources.settings().bufferBytes(), resources.settings().overflowDirectory());
+        this.budget = resources.settings().newBudget();
     }
 
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String id = resources.settings().ownId(task);
         Function<TopicPartition, RecordCheck> checks = resources.support().recordChecks(id);
-        var committer = new OwnCommitter(task, load, resources, loops, open::remove);
+        var committer = new OwnCommitter(task, load, resources, budget.appendCost, loops, open::remove);
         open.add(committer);
         return new BufferingWriter<>(
                 task, resources.membership().memberSince(), id, committer, () -> new RecordBuffer(budget, checks));

@@ -9,11 +9,13 @@ import io.streamwright.loop.SteppedLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the transactional ids out of use whose last transaction is not shown to be closed in all of its partitions.
  *
  * <p>If the marker of that transaction was skipped, the id's next transaction would decide its records. So the id is parked, and
- * its committer goes on with a spare one.
+ * its committer goes on with a spare one. All committers of an instance draw from the same ids.
  *
  * <p><b>Rule: doubt may cost an id, but never the commits.</b> There is always another id. A commit waits only if a parked id has
  * found one of its partitions unavailable. It waits without a transaction, so an outage parks only the ids that were in use
@@ -38,7 +40,13 @@ final class ParkedIds implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ParkedIds.class);
     private static final long CHECK_INTERVAL_MS = 500;
 
+    /** The committers that open their ids at the start, which ends their transactions. */
+    private static final int OPENED_AT_START = 2;
+
+    private static final int ADDED_IDS = 16;
+
     private final CommitterResources shared;
+    private final String instance;
     private final WriterOptions like;
     private final CommitQueue queue;
     private final Runnable wake;
@@ -47,18 +55,83 @@ final class ParkedIds implements SteppedLoop {
     /** Of the partitions that each parked id waits for, those that are unavailable. */
     private final Map<String, Set<TopicPartition>> unavailable = new HashMap<>();
 
+    /** The ids of this instance, and those of them that committers have. */
+    private final List<String> ids;
+
+    private final Set<String> taken = new HashSet<>();
+    private int nextNumber = CommitterSettings.SHARED_IDS;
     private long reportDueMs = NEVER;
 
-    ParkedIds(CommitterResources shared, WriterLoad load, CommitQueue queue, Runnable wake) {
+    // Volatile: set by the first committer.
+    private volatile boolean hasEndedEarlierRun;
+
+    ParkedIds(CommitterResources shared, String instance, WriterLoad load, CommitQueue queue, Runnable wake) {
         this.shared = shared;
+        this.instance = instance;
+        this.ids = new ArrayList<>(shared.settings().sharedIds(instance));
         this.like = shared.settings().writer(shared.settings().applicationId(), load);
         this.queue = queue;
         this.wake = wake;
     }
 
-    /** Returns the producers of a committer, which keeps its id until that is parked, and then takes the first one that is not. */
-    Sequence sequence(String instance, int committer) {
-        return new Sequence(instance, committer);
+    /**
+     * Returns the producers of a committer, which keeps its id until that is parked, and then takes the first one that is free.
+     *
+     * @param producers returns how many producers share the memory
+     */
+    synchronized Sequence sequence(int committer, IntSupplier producers) {
+        String id = Iterables.find(ids, any -> !taken.contains(any));
+        taken.add(id);
+        return new Sequence(committer, id, producers);
+    }
+
+    /** Returns whether the transactions of an earlier run are closed or parked. */
+    boolean hasEndedEarlierRun() {
+        return hasEndedEarlierRun;
+    }
+
+    /** That run may have had any number of lanes. No committer opens an id meanwhile. */
+    private void endEarlierRun() {
+        List<String> all = shared.settings().sharedIds(instance);
+        settleOrPark(all);
+        try {
+            // Settling ends nothing on a log that describes no transactions.
+            shared.support()
+                    .fence(
+                            notParked(all.subList(OPENED_AT_START, all.size())),
+                            shared.settings().transactionTimeout());
+        } catch (RuntimeException e) {
+            LOG.warn("transactions of an earlier run may stay open until their timeout: {}", e.toString());
+        }
+        hasEndedEarlierRun = true;
+        queue.wakeAllCommitters();
+    }
+
+    /** Returns the id that a committer takes in place of its current one, or that one; empty if all are parked or taken. */
+    private synchronized Optional<String> exchange(String current) {
+        Set<String> unusable = Sets.union(parked.keySet(), Sets.difference(taken, Set.of(current)));
+        Optional<String> usable = firstUsable(current, ids, unusable);
+        usable.ifPresent(id -> {
+            taken.remove(current);
+            taken.add(id);
+        });
+        return usable;
+    }
+
+    private void addIds() {
+        List<String> more;
+        synchronized (this) {
+            String lastParked = Iterables.getLast(Iterables.filter(ids, parked::containsKey), "");
+            if (Set.of().equals(parked.get(lastParked))) {
+                throw notSettled(Set.of()); // further ids would get no response either
+            }
+            more = shared.settings().sharedIds(instance, nextNumber, ADDED_IDS);
+            nextNumber += ADDED_IDS;
+        }
+        settleOrPark(more);
+        synchronized (this) {
+            ids.addAll(more);
+        }
     }
 
     /** Fences the ids that previous owners of tasks may have had. One whose outcome the fence would erase too early is parked instead. */
@@ -82,15 +155,15 @@ final class ParkedIds implements SteppedLoop {
 
     @Override
     public long step(long nowMs) {
-        Set<String> ids = snapshot().keySet();
-        if (ids.isEmpty()) {
+        Set<String> checked = snapshot().keySet();
+        if (checked.isEmpty()) {
             reportDueMs = NEVER;
             return NEVER;
         }
         try {
-            update(ids, shared.settle(ids, like));
+            update(checked, shared.settle(checked, like));
         } catch (RuntimeException e) {
-            LOG.warn("transactional ids {} stay parked, because they cannot be checked: {}", ids, e.toString());
+            LOG.warn("transactional ids {} stay parked, because they cannot be checked: {}", checked, e.toString());
         }
         if (nowMs >= reportDueMs) {
             queue.delayHeld(notSettled(unavailablePartitions()));
@@ -164,65 +237,49 @@ final class ParkedIds implements SteppedLoop {
 
     /** The transactional ids of one committer. */
     final class Sequence implements ProducerSource {
-        private final String instance;
         private final int committer;
-        private final List<String> ids;
+        private final IntSupplier producers;
+        private boolean hasOpened;
 
-        // Volatile: other threads report them.
-        private volatile boolean hasCheckedAll;
+        // Volatile: other threads report it.
         private volatile String current;
 
-        private Sequence(String instance, int committer) {
-            this.instance = instance;
+        private Sequence(int committer, String id, IntSupplier producers) {
             this.committer = committer;
-            this.ids = new ArrayList<>(shared.settings().sharedIds(instance, committer));
-            this.current = ids.get(0);
+            this.current = id;
+            this.producers = producers;
         }
 
         @Override
         public long neededFromMs() {
-            return queue.neededFromMs(committer);
-        }
-
-        /** Returns whether the transactions of an earlier run are closed or parked. */
-        boolean hasCheckedAll() {
-            return hasCheckedAll;
+            return committer == 0 || hasEndedEarlierRun ? queue.neededFromMs(committer) : NEVER;
         }
 
         @Override
         public void closeTransactions() {
-            boolean isNeeded = committer < queue.neededCommitters();
-            if (hasCheckedAll && !isNeeded) {
-                return;
+            if (hasOpened) {
+                settleOrPark(Set.of(current));
+            } else if (committer == 0 && !hasEndedEarlierRun) {
+                endEarlierRun();
             }
-            // At first any of the ids may have a transaction of an earlier run, and later only the last one used.
-            settleOrPark(hasCheckedAll ? Set.of(current) : ids);
-            if (!isNeeded && !snapshot().containsKey(current)) {
-                // In place of opening the id: settling ends nothing on a log that describes no transactions.
-                shared.support().fence(Set.of(current), shared.settings().transactionTimeout());
-            }
-            hasCheckedAll = true;
         }
 
         @Override
         public GroupCommitSupport.Writer open() {
             current = usableId();
-            return shared.support().openSharedWriter(shared.settings().writer(current, like.load()));
+            hasOpened = true; // also if the call fails
+            WriterLoad load = like.load();
+            var sized = new WriterLoad(producers.getAsInt(), load.topics(), load.changelogs(), load.hasDynamicTopics());
+            return shared.support().openSharedWriter(shared.settings().writer(current, sized));
         }
 
         private String usableId() {
             while (true) {
-                Map<String, Set<TopicPartition>> unusable = snapshot();
-                Optional<String> usable = firstUsable(current, ids, unusable.keySet());
+                Optional<String> usable = exchange(current);
                 if (usable.isPresent()) {
                     return usable.get();
                 }
-                if (unusable.getOrDefault(Iterables.getLast(ids), Set.of()).isEmpty()) {
-                    throw notSettled(Set.of()); // further ids would get no response either
-                }
-                List<String> more = shared.settings().sharedIds(instance, committer, ids.size());
-                settleOrPark(more);
-                ids.addAll(more);
+                addIds();
             }
         }
 

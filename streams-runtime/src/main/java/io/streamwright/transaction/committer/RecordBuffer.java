@@ -9,12 +9,9 @@ import io.streamwright.log.client.ChunkFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -60,6 +57,9 @@ class RecordBuffer {
     /** The chunks after those; null while the heap budget lasts. */
     private @Nullable ChunkFile overflow;
 
+    /** The number of records. */
+    int count;
+
     /** Whether the buffer has used up its share of the budget. */
     boolean isFull;
 
@@ -93,6 +93,7 @@ class RecordBuffer {
         }
         int position = chunk.putInt(number).position();
         RecordFields.put(chunk.putLong(timestamp), key, value, headers);
+        count++;
         return position;
     }
 
@@ -105,7 +106,9 @@ class RecordBuffer {
         int position = chunk.position();
         int endedChunks = chunks.size();
         int knownPartitions = partitions.size();
+        int oldCount = count;
         return () -> {
+            count = oldCount;
             chunk = oldChunk.position(position);
             chunks.subList(endedChunks, chunks.size()).clear();
             if (partitions.size() > knownPartitions) {
@@ -124,7 +127,7 @@ class RecordBuffer {
             budget.grow(heapBytes, bytes);
             heapBytes += bytes;
         }
-        isFull |= budget.isFull(heapBytes);
+        isFull |= budget.isFull(heapBytes) || budget.takesTooLong(count);
     }
 
     private void endChunk(boolean overflows) {
@@ -164,32 +167,6 @@ class RecordBuffer {
         return new Unwritten(selected);
     }
 
-    /**
-     * Appends the records of several buffers to a writer's transaction, and returns their number.
-     *
-     * <p>Each buffer keeps its order, and their chunks are merged by timestamp. One buffer after another would take the
-     * reader of a repartition topic through the same span of time once for each task, so that it would have more windows
-     * open, and write and emit the same keys in several transactions.
-     */
-    static long merge(List<Unwritten> buffers, TransactionalWriter writer) {
-        Queue<Unwritten> earliestFirst = new PriorityQueue<>(
-                Comparator.comparingLong(Unwritten::timestamp).thenComparingInt(buffer -> buffer.rank));
-        long written = 0;
-        try {
-            for (Unwritten buffer : buffers) {
-                buffer.rank = earliestFirst.size();
-                buffer.queueNextChunk(earliestFirst);
-            }
-            for (Unwritten next = earliestFirst.poll(); next != null; next = earliestFirst.poll()) {
-                written += next.writeChunk(writer);
-                next.queueNextChunk(earliestFirst);
-            }
-        } catch (IOException e) {
-            throw new KafkaException("the buffered output of a large transaction cannot be read: " + e, e);
-        }
-        return written;
-    }
-
     /** Returns the buffer's memory to the budget and deletes its file. A committer that still reads the file fails. */
     void release() {
         budget.release(heapBytes);
@@ -210,30 +187,30 @@ class RecordBuffer {
         private final Predicate<TopicPartition> selected;
         private int nextChunk;
         private ByteBuffer in = ByteBuffer.allocate(0);
-        private int rank;
 
         private Unwritten(Predicate<TopicPartition> selected) {
             this.selected = selected;
         }
 
-        private void queueNextChunk(Queue<Unwritten> queue) throws IOException {
+        /** Moves to the next chunk, and returns whether there is one. */
+        boolean advance() throws IOException {
             int inFile = nextChunk - chunks.size();
             if (inFile < 0) {
                 in = ByteBuffer.wrap(chunks.get(nextChunk));
             } else if (overflow != null && inFile < overflow.count()) {
                 in = ByteBuffer.wrap(overflow.read(inFile));
             } else {
-                return;
+                return false;
             }
             nextChunk++;
-            queue.add(this);
+            return true;
         }
 
-        private long timestamp() {
+        long timestamp() {
             return in.getLong(Integer.BYTES);
         }
 
-        private int writeChunk(TransactionalWriter writer) {
+        int writeChunk(TransactionalWriter writer) {
             int written = 0;
             while (in.remaining() >= FIXED_RECORD_BYTES) {
                 int number = in.getInt();

@@ -6,12 +6,12 @@ import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,14 +19,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The committers that all tasks of an instance share. Their number is fixed, so threads, connections and requests do not
- * grow with the tasks.
+ * The committers that all tasks of an instance share. Their number follows the workers, so threads, connections and requests do not
+ * grow with the tasks. A committer opens its producer only once the load needs it.
  *
  * <p>Thread-safe.
  */
 public final class SharedCommitters implements Committers {
-    /** The largest number of producers. */
-    public static final int COUNT = CommitQueue.Lane.values().length;
+    /** The number of committers with one main lane. */
+    public static final int MIN_COUNT = 1 + CommitQueue.SIDE_LANES;
 
     private final CommitterResources resources;
     private final String instance;
@@ -34,10 +34,20 @@ public final class SharedCommitters implements Committers {
     private final Optional<OfferedTopics> offeredTopics;
     private final CommitQueue queue;
     private final TaskOpenings openings;
-    private final List<ParkedIds.Sequence> ids = new ArrayList<>();
-    private final List<Committer> committers = new ArrayList<>();
+    private final ParkedIds parked;
+    private final CommitCapacity capacity;
+    private final int maxLanes;
+    private final List<Signal> signals;
+    private final StallLimit stallLimit;
+    private final DeletedInputs deletedInputs;
+    private final Loops loops;
+    private final List<ParkedIds.Sequence> ids = new CopyOnWriteArrayList<>();
+    private final List<Committer> committers = new CopyOnWriteArrayList<>();
     private final Signal fencingSignal = new Signal();
     private final DepartedInstances departed;
+
+    /** The main lanes for which the memory is divided. Volatile: raised under this object's lock, and read by the committers. */
+    private volatile int plannedLanes;
 
     /**
      * Starts the committers. They first end the transactions of an earlier run of this instance.
@@ -50,6 +60,7 @@ public final class SharedCommitters implements Committers {
             CommitterResources resources,
             String instance,
             WriterLoad load,
+            CommitCapacity capacity,
             Optional<HandOverPlan> handOver,
             boolean isCluster,
             Loops loops) {
@@ -57,19 +68,28 @@ public final class SharedCommitters implements Committers {
         this.instance = instance;
         this.offeredTopics = handOver.map(plan -> new OfferedTopics(plan.topics()));
         CommitterSettings settings = resources.settings();
-        this.budget = new BufferBudget(settings.bufferBytes(), settings.overflowDirectory());
-        List<Signal> signals = Stream.generate(Signal::new).limit(COUNT).toList();
+        this.budget = settings.newBudget();
+        this.capacity = capacity;
+        this.loops = loops;
+        // Hand-over needs writers and readers in one transaction.
+        var limits = handOver.isPresent()
+                ? MainLanes.Limits.UNDIVIDED
+                : new MainLanes.Limits(
+                        capacity.maxLanes(), settings.bundleTime().toNanos());
+        this.maxLanes = limits.lanes();
+        this.signals = Stream.generate(Signal::new)
+                .limit(maxLanes + CommitQueue.SIDE_LANES)
+                .toList();
         this.queue = new CommitQueue(
                 (lock, wake) -> handOver.isPresent()
                         ? new StagedGathering(lock, wake, handOver.get().stages())
                         : new Gathering(lock, wake),
+                budget.appendCost,
+                limits,
                 resources::nowMs,
                 signals);
-        if (!isCluster) {
-            queue.needAllCommitters(); // only opening an id ends its transaction there
-        }
         var parkingSignal = new Signal();
-        var parked = new ParkedIds(resources, load, queue, parkingSignal::raise);
+        this.parked = new ParkedIds(resources, instance, load, queue, parkingSignal::raise);
         var openingsSignal = new Signal();
         this.openings = new TaskOpenings(resources, parked::fence, openingsSignal::raise);
         this.departed = new DepartedInstances(resources, instance, load);
@@ -78,10 +98,24 @@ public final class SharedCommitters implements Committers {
             loops.start("parking", parked, parkingSignal);
             loops.start("fencing", departed, fencingSignal);
         }
-        var stallLimit = new StallLimit(settings.transactionTimeout());
-        var deletedInputs = new DeletedInputs(resources.topics());
-        for (int number = 0; number < COUNT; number++) {
-            ParkedIds.Sequence own = parked.sequence(instance, number);
+        this.stallLimit = new StallLimit(settings.transactionTimeout());
+        this.deletedInputs = new DeletedInputs(resources.topics());
+        planFor(Math.max(1, capacity.workers()));
+    }
+
+    /** Provides the committers and the memory for a lane for each worker. */
+    private synchronized void planFor(int workers) {
+        int lanes = Math.min(workers, maxLanes);
+        if (lanes <= plannedLanes) {
+            return;
+        }
+        plannedLanes = lanes;
+        budget.resize(
+                Math.min(capacity.maxBufferBytes(), lanes * resources.settings().bufferBytes()));
+        renewProducers(); // with smaller buffers
+        while (committers.size() < lanes + CommitQueue.SIDE_LANES) {
+            int number = committers.size();
+            ParkedIds.Sequence own = parked.sequence(number, () -> plannedLanes + CommitQueue.SIDE_LANES);
             ids.add(own);
             Signal signal = signals.get(number);
             var committer =
@@ -107,7 +141,9 @@ public final class SharedCommitters implements Committers {
 
     @Override
     public Gathering.Attendee attend(Runnable wake) {
-        return queue.gathering().attend(wake);
+        Gathering.Attendee worker = queue.attend(wake);
+        planFor(queue.workers());
+        return worker;
     }
 
     @Override
@@ -134,8 +170,7 @@ public final class SharedCommitters implements Committers {
     /** A committer that lacks its producer has yet to end the transaction that its last one left. */
     @Override
     public boolean mayHoldBackOutput() {
-        return openings.openProducers() < queue.neededCommitters()
-                || !ids.stream().allMatch(ParkedIds.Sequence::hasCheckedAll);
+        return openings.openProducers() < queue.neededCommitters() || !parked.hasEndedEarlierRun();
     }
 
     private final class Route implements CommitRoute {

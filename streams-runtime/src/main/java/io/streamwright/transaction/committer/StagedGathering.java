@@ -86,7 +86,7 @@ public final class StagedGathering extends Gathering {
     /** One worker's part in the stages. */
     public final class StagedAttendee extends Attendee {
         private StagedAttendee(Runnable wake) {
-            super(wake);
+            super(StagedGathering.this, wake);
         }
 
         /** The order of the commits matters, so a worker also waits between the stages. */

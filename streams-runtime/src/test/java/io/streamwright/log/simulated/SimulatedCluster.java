@@ -48,6 +48,7 @@ public final class SimulatedCluster {
     private final Set<String> sparedTopics = new HashSet<>();
     private long purgesHeldUntilMs;
     private long lastRejectionMs;
+    private long appendMs;
 
     /** Creates a cluster without topics. The seed decides how long messages take. */
     public SimulatedCluster(long seed) {
@@ -245,6 +246,15 @@ public final class SimulatedCluster {
 
     public long lastRejectionMs() {
         return lastRejectionMs;
+    }
+
+    /** Makes each record of a committer take this long, as compression or an interceptor does. */
+    public void slowDownAppends(long durationMs) {
+        appendMs = durationMs;
+    }
+
+    long appendMs() {
+        return appendMs;
     }
 
     public void throttle(Throttle newThrottle) {

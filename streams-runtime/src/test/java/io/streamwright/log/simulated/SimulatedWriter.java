@@ -114,6 +114,9 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
         written.computeIfAbsent(cluster.partition(partition), Partition::leaderEpoch);
         Open open = writable();
         open.lastPartition = partition;
+        if (!SimulatedThread.isCurrent()) { // a command is no committer
+            cluster.timeline().work(cluster.appendMs());
+        }
         open.unsent
                 .computeIfAbsent(partition, any -> new ArrayDeque<>())
                 .add(new LogRecord(0, timestamp, key, value, headers));

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** The manual clock of a simulation, with the actions that are planned and the events that have happened. */
 public final class Timeline implements Clock {
@@ -17,6 +18,7 @@ public final class Timeline implements Clock {
 
     private long elapsedMs;
     private long planned;
+    private long workedMs;
 
     public long elapsedMs() {
         return elapsedMs;
@@ -49,6 +51,20 @@ public final class Timeline implements Clock {
         elapsedMs += durationMs;
     }
 
+    /** Runs code whose {@link #work} holds up no other thread. */
+    public boolean onOtherCores(BooleanSupplier code) {
+        try {
+            return code.getAsBoolean();
+        } finally {
+            workedMs = 0;
+        }
+    }
+
+    /** Lets time pass only for a stopwatch of the code that runs {@link #onOtherCores}. */
+    void work(long durationMs) {
+        workedMs += durationMs;
+    }
+
     /** Records an event for the report of a failure. */
     public void note(Object event) {
         events.add(elapsedMs + ": " + event);
@@ -65,7 +81,12 @@ public final class Timeline implements Clock {
 
     @Override
     public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(elapsedMs);
+        return TimeUnit.MILLISECONDS.toNanos(elapsedMs + workedMs);
+    }
+
+    @Override
+    public long monotonicMs() {
+        return elapsedMs;
     }
 
     @Override

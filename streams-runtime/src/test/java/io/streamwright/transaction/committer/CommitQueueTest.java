@@ -6,6 +6,7 @@ import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
 import io.streamwright.processor.TaskId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,12 +16,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class CommitQueueTest {
-    private static final int SPARE = SharedCommitters.COUNT - 1;
+    private static final int SPARE = SharedCommitters.MIN_COUNT - 1;
 
     private final AtomicLong nowMs = new AtomicLong();
     private final List<Signal> committers =
-            Stream.generate(Signal::new).limit(SharedCommitters.COUNT).toList();
-    private final CommitQueue queue = new CommitQueue(Gathering::new, nowMs::get, committers);
+            Stream.generate(Signal::new).limit(SharedCommitters.MIN_COUNT).toList();
+    private final CommitQueue queue =
+            new CommitQueue(Gathering::new, new AppendCost(), MainLanes.Limits.UNDIVIDED, nowMs::get, committers);
 
     @Test
     void bothUsualCommittersAreBlocked_theOthersAreNeededAfterTheStallLimit() {
@@ -30,7 +32,7 @@ class CommitQueueTest {
         assertThat(queue.neededFromMs(SPARE)).isEqualTo(StallLimit.MIN_MS);
         nowMs.set(StallLimit.MIN_MS);
         assertThat(queue.take(SPARE, nowMs.get())).isNotNull();
-        assertThat(queue.neededCommitters()).isEqualTo(SharedCommitters.COUNT);
+        assertThat(queue.neededCommitters()).isEqualTo(SharedCommitters.MIN_COUNT);
     }
 
     @Test
@@ -44,8 +46,8 @@ class CommitQueueTest {
     }
 
     private static TaskCommit commit() {
-        var records = new RecordBuffer(
-                new BufferBudget(1, Path.of("unused")), partition -> (timestamp, key, value, headers) -> {});
+        var records = new RecordBuffer(new BufferBudget(1, Duration.ofSeconds(1), Path.of("unused")), partition ->
+                (timestamp, key, value, headers) -> {});
         return new TaskCommit(
                 new TaskId(0, 0), records, Map.of(new TopicPartition("in", 0), new OffsetAndMetadata(1)), 0);
     }

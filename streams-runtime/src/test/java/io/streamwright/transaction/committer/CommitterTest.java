@@ -172,7 +172,7 @@ class CommitterTest {
         runUntil(both::isDone, instance);
 
         assertThat(both).isCompleted();
-        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT);
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.MIN_COUNT);
     }
 
     @Test
@@ -210,7 +210,7 @@ class CommitterTest {
         runUntil(all::isDone, instance);
 
         assertThat(all).isCompleted();
-        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT + 1);
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.MIN_COUNT + 1);
     }
 
     @Test
@@ -356,7 +356,7 @@ class CommitterTest {
         run(instance);
 
         assertThat(commit).isNotDone();
-        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT);
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.MIN_COUNT);
         assertThat(instance.committers.mayHoldBackOutput()).isFalse();
     }
 
@@ -364,7 +364,7 @@ class CommitterTest {
     @CsvSource({"true", "false"})
     void crashLeftATransactionOfACommitterWithoutAProducer_aRestartEndsIt(boolean describesTransactions) {
         Duration timeout = Duration.ofMinutes(1);
-        String id = CommitterIds.prefix("app", "instance") + (SharedCommitters.COUNT - 1);
+        String id = CommitterIds.prefix("app", "instance") + (SharedCommitters.MIN_COUNT - 1);
         TransactionalWriter crashed = cluster.connect("crashed").openWriter(new WriterOptions(id, timeout, timeout));
         crashed.begin();
         crashed.append(OUTPUT, 0, null, "aborted".getBytes(UTF_8), LogRecord.NO_HEADERS);

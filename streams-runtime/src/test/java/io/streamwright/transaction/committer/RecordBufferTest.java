@@ -6,6 +6,7 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.log.TransactionalWriter;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordBufferTest {
     private static final long BUDGET_BYTES = 1 << 20;
+    private static final Duration APPEND_TIME = Duration.ofSeconds(1);
 
     @TempDir
     Path directory;
@@ -27,7 +29,7 @@ class RecordBufferTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 300, 10_000})
     void records_areWrittenAsAppended_eachTime_withinTheBudget(int count) {
-        var budget = new BufferBudget(BUDGET_BYTES, directory);
+        var budget = new BufferBudget(BUDGET_BYTES, APPEND_TIME, directory);
         var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
         Random random = new Random(count);
         List<String> appended = new ArrayList<>();
@@ -56,7 +58,7 @@ class RecordBufferTest {
 
     @Test
     void reusedChunks_showNoneOfTheirEarlierRecords() {
-        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        var budget = new BufferBudget(64 * BUDGET_BYTES, APPEND_TIME, directory);
         RecordBuffer first = filled(budget, 10_000);
         first.recycle();
 
@@ -70,7 +72,7 @@ class RecordBufferTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void chunks_areReused_onlyAfterACommit(boolean committed) {
-        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        var budget = new BufferBudget(64 * BUDGET_BYTES, APPEND_TIME, directory);
         RecordBuffer buffer = filled(budget, 10_000);
 
         if (committed) {
@@ -90,12 +92,12 @@ class RecordBufferTest {
 
     @Test
     void buffersOfTheSameTimeSpan_areMergedByTime_andEachKeepsItsOrder() {
-        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        var budget = new BufferBudget(64 * BUDGET_BYTES, APPEND_TIME, directory);
         int records = 20_000;
         List<RecordBuffer> buffers = List.of(filled(budget, records), filled(budget, records));
         List<Long> timestamps = new ArrayList<>();
 
-        long count = RecordBuffer.merge(
+        long count = merge(
                 buffers.stream().map(buffer -> buffer.read(partition -> true)).toList(),
                 Reflection.newProxy(
                         TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])));
@@ -127,9 +129,30 @@ class RecordBufferTest {
         return bytes;
     }
 
+    @Test
+    void recordsThatTakeLongToAppend_fillTheBufferBeforeItsMemory() {
+        var budget = new BufferBudget(1024 * BUDGET_BYTES, APPEND_TIME, directory);
+        assertThat(filled(budget, 5_000).isFull).isFalse();
+
+        for (int chunk = 0; chunk < 10; chunk++) {
+            budget.appendCost.appended(1_000, APPEND_TIME.toNanos());
+        }
+
+        assertThat(filled(budget, 900).isFull).isFalse();
+        assertThat(filled(budget, 5_000).isFull).isTrue();
+    }
+
+    private static long merge(List<RecordBuffer.Unwritten> buffers, TransactionalWriter writer) {
+        long count = 0;
+        for (var records = new MergedRecords(buffers); records.hasNext(); ) {
+            count += records.appendChunk(writer);
+        }
+        return count;
+    }
+
     private static List<String> written(RecordBuffer buffer) {
         List<String> records = new ArrayList<>();
-        RecordBuffer.merge(
+        merge(
                 List.of(buffer.read(partition -> true)),
                 Reflection.newProxy(
                         TransactionalWriter.class, (proxy, append, args) -> records.add(Arrays.deepToString(args))));

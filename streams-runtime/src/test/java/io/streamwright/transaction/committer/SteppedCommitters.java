@@ -10,7 +10,7 @@ import io.streamwright.log.MemberOptions;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
-import io.streamwright.loop.Clock;
+import io.streamwright.log.simulated.Timeline;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.SteppedLoops;
 import io.streamwright.transaction.ErrorRules;
@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 final class SteppedCommitters {
     static final long TRANSACTION_TIMEOUT_MS = 2_000;
 
+    private static final long HEAP_BYTES = 1L << 30;
     private static final ErrorRules ERRORS = new ErrorRules(
             ErrorClassifier.standard(), context -> TransactionErrorResponse.retry(), 20_000, 3_000, 10, Jitter.NONE);
 
@@ -32,7 +33,7 @@ final class SteppedCommitters {
     final Committers committers;
 
     private final SteppedLoops loops = new SteppedLoops();
-    private final Clock clock;
+    private final Timeline clock;
 
     SteppedCommitters(SimulatedCluster cluster, String instance, Path directory) {
         this(cluster, instance, directory, membership -> membership, support -> support, topics -> topics);
@@ -59,7 +60,8 @@ final class SteppedCommitters {
         committers = new SharedCommitters(
                 resources,
                 instance,
-                new WriterLoad(SharedCommitters.COUNT, cluster.topics().names(), Set.of(), false),
+                new WriterLoad(SharedCommitters.MIN_COUNT, cluster.topics().names(), Set.of(), false),
+                CommitCapacity.of(1, HEAP_BYTES, HEAP_BYTES),
                 Optional.empty(),
                 true,
                 loops);
@@ -67,7 +69,7 @@ final class SteppedCommitters {
 
     void step() {
         if (client.isRunning()) {
-            loops.step(clock.monotonicMs());
+            clock.onOtherCores(() -> loops.step(clock.monotonicMs()));
         }
     }
 

@@ -1,0 +1,251 @@
+package io.streamwright.transaction.committer;
+
+import static io.streamwright.log.simulated.Partition.Availability.AVAILABLE;
+import static io.streamwright.log.simulated.Partition.Availability.NO_LEADER;
+import static io.streamwright.transaction.committer.SteppedCommitters.TRANSACTION_TIMEOUT_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.simulated.Partition;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.log.simulated.Timeline;
+import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.TaskWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Eight workers on a simulated cluster, where appending a record takes a millisecond. Task n belongs to worker n modulo eight. */
+class MainLanesTest {
+    private static final int WORKERS = 8;
+    private static final int HEAVY = 60;
+
+    @TempDir
+    Path directory;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final Timeline time = cluster.timeline();
+    private final List<Gathering.Attendee> workers = new ArrayList<>();
+    private int transactions;
+    private SteppedCommitters instance;
+
+    @BeforeEach
+    void createTopics() {
+        Stream.of("in", "out", "side").forEach(topic -> cluster.topics().create(new TopicSpec(topic, 64, Map.of())));
+        cluster.slowDownAppends(1);
+        cluster.beforeEachCommit(transaction -> transactions++);
+    }
+
+    @Test
+    void lightLoad_hasOneTransactionAndTwoProducers() {
+        start();
+
+        assertThat(transactionsOf(worker -> 5)).isOne();
+        assertThat(instance.client.writersOpened()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, 2", "25, 4", "60, 8", "150, 8"})
+    void heavierLoad_hasMoreLanes_upToOneForEachWorker(int records, int lanes) {
+        start();
+
+        assertThat(transactionsOf(worker -> records)).isEqualTo(lanes);
+        assertThat(transactionsOf(worker -> records)).isEqualTo(lanes);
+        assertThat(instance.client.writersOpened()).isEqualTo(lanes + 1);
+    }
+
+    @Test
+    void twoBusyWorkers_getALaneEach_whichTheOthersShare() {
+        start();
+
+        assertThat(transactionsOf(worker -> worker % 4 == 0 ? HEAVY : 0)).isEqualTo(2);
+    }
+
+    @Test
+    void loadFalls_theLanesBecomeOne() {
+        start();
+        transactionsOf(worker -> HEAVY);
+
+        transactionsOf(worker -> 1);
+
+        assertThat(transactionsOf(worker -> 1)).isOne();
+    }
+
+    @Test
+    void transactionOfOneLane_holdsBackOnlyItsOwnWorker() {
+        start();
+        transactionsOf(worker -> HEAVY);
+
+        var unused = sealed(3, "out", HEAVY).commit();
+        runUntil(workers.get(3)::mustWait);
+
+        assertThat(workers).filteredOn(Gathering.Attendee::mustWait).containsExactly(workers.get(3));
+    }
+
+    @Test
+    void workerWithMoreThanATenthOfTheTimeout_sendsItInSeveralTransactions() {
+        start();
+        transactions = 0;
+
+        commitAll(Stream.of(sealed(0, "out", 150), sealed(WORKERS, "out", 150)));
+
+        assertThat(transactions).isEqualTo(2);
+    }
+
+    @Test
+    void partitionStallsEveryLane_theOtherTasksOfTheirWorkersDoNotWaitForTheTimeout() {
+        start();
+        transactionsOf(worker -> HEAVY);
+        cluster.partition(new TopicPartition("side", 0)).become(NO_LEADER);
+        long startMs = time.elapsedMs();
+        IntStream.range(0, WORKERS)
+                .mapToObj(task -> sealed(task, "side", HEAVY))
+                .forEach(TaskWriter::commit);
+        runUntil(() -> workers.stream().allMatch(Gathering.Attendee::mustWait));
+
+        commitAll(IntStream.range(WORKERS, 2 * WORKERS).mapToObj(task -> sealed(task, "out", 1)));
+
+        assertThat(time.elapsedMs() - startMs).isLessThan(TRANSACTION_TIMEOUT_MS / 2);
+    }
+
+    @Test
+    void rebalanceBeginsDuringALongAppend_theOffsetsGoBeforeTheRemainingRecords() {
+        var isWriting = new boolean[1];
+        start(member -> Proxies.around(GroupMembership.class, member, (method, arguments, call) -> {
+            boolean hasJoined = method.equals("delayRebalance") && isWriting[0];
+            isWriting[0] |= method.equals("delayRebalance");
+            return hasJoined ? Optional.empty() : call.get();
+        }));
+        Partition side = cluster.partition(new TopicPartition("side", 0));
+        isWriting[0] = false;
+        cluster.offsetsPartition().become(NO_LEADER);
+
+        CompletableFuture<?> commit = sealed(0, "side", 180).commit();
+        long endMs = time.elapsedMs() + 200;
+        runUntil(() -> time.elapsedMs() >= endMs);
+        assertThat(side.recordCount()).isZero();
+        cluster.offsetsPartition().become(AVAILABLE);
+        runUntil(commit::isDone);
+
+        assertThat(commit).isCompleted();
+        assertThat(side.recordCount()).isEqualTo(180);
+    }
+
+    @ParameterizedTest(name = "describesTransactions={0}")
+    @ValueSource(booleans = {true, false})
+    void crashLeftATransactionUnderEveryId_aRestartWithOneWorkerEndsThem(boolean describesTransactions) {
+        var output = new TopicPartition("out", 0);
+        for (int number = 0; number < CommitterSettings.SHARED_IDS; number++) {
+            Duration timeout = Duration.ofMinutes(1);
+            TransactionalWriter crashed = cluster.connect("crashed")
+                    .openWriter(new WriterOptions(CommitterIds.prefix("app", "instance") + number, timeout, timeout));
+            crashed.begin();
+            crashed.append(output, 0, null, new byte[1], LogRecord.NO_HEADERS);
+            runUntil(crashed.flush()::isDone);
+        }
+
+        instance = new SteppedCommitters(
+                cluster,
+                "instance",
+                directory,
+                member -> member,
+                support -> Proxies.around(
+                        GroupCommitSupport.class,
+                        support,
+                        (method, arguments, call) ->
+                                describesTransactions || !method.equals("settle") ? call.get() : Map.of()),
+                topics -> topics);
+        runUntil(() -> !cluster.hasOpenTransactions());
+
+        assertThat(cluster.partition(output).read(0, 200).records()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "heap={0} MiB, direct={1} MiB")
+    @CsvSource({"128, 128, 1, 4", "256, 256, 7, 10", "1024, 1024, 29, 64", "1024, 10, 1, 64", "16384, 16384, 29, 1024"})
+    void lanesAndTheirBuffers_stayWithinTheMemory(long heap, long direct, int lanes, long bufferMebibytes) {
+        CommitCapacity capacity = CommitCapacity.of(16, heap << 20, direct << 20);
+
+        assertThat(capacity.maxLanes()).isEqualTo(lanes);
+        assertThat(capacity.maxBufferBytes() >> 20).isEqualTo(bufferMebibytes);
+    }
+
+    private void start() {
+        start(member -> member);
+    }
+
+    /** Starts with one planned worker, as if the others were added later, and lets the committers measure their appends. */
+    private void start(UnaryOperator<GroupMembership> members) {
+        instance = new SteppedCommitters(cluster, "instance", directory, members, support -> support, topics -> topics);
+        for (int worker = 0; worker < WORKERS; worker++) {
+            workers.add(instance.committers.attend(() -> {}));
+        }
+        for (int task = 0; task < 2 * WORKERS; task++) {
+            workers.get(task % WORKERS).add(new TaskId(0, task));
+        }
+        runUntil(cluster::isGroupStable);
+        for (int round = 0; round < 16; round++) {
+            transactionsOf(worker -> 3);
+        }
+    }
+
+    /** Lets each worker commit so many records, and returns the number of transactions. */
+    private int transactionsOf(IntUnaryOperator records) {
+        transactions = 0;
+        commitAll(IntStream.range(0, WORKERS)
+                .filter(worker -> records.applyAsInt(worker) > 0)
+                .mapToObj(worker -> sealed(worker, "out", records.applyAsInt(worker))));
+        return transactions;
+    }
+
+    private void commitAll(Stream<TaskWriter> writers) {
+        var all = CompletableFuture.allOf(writers.map(TaskWriter::commit).toArray(CompletableFuture<?>[]::new));
+        runUntil(all::isDone);
+        assertThat(all).isCompleted();
+    }
+
+    private TaskWriter sealed(int task, String topic, int records) {
+        TaskWriter writer = instance.committers.writerFor(new TaskId(0, task), WriterLoad.UNKNOWN);
+        for (int record = 0; record < records; record++) {
+            writer.append(new TopicPartition(topic, 0), 0, null, new byte[1], LogRecord.NO_HEADERS);
+        }
+        writer.seal(Map.of(new TopicPartition("in", task), new OffsetAndMetadata(1)), true);
+        return writer;
+    }
+
+    private void runUntil(BooleanSupplier done) {
+        while (!done.getAsBoolean()) {
+            assertThat(time.elapsedMs()).as("simulated time").isLessThan(30_000);
+            time.advance(1);
+            cluster.step();
+            workers.forEach(Gathering.Attendee::responded);
+            if (instance != null) {
+                instance.step();
+            }
+        }
+    }
+}
