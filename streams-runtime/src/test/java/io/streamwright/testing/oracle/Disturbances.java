@@ -103,6 +103,11 @@ final class Disturbances {
         var settings = new Properties();
         settings.put("producer.transaction.timeout.ms", String.valueOf(TRANSACTION_TIMEOUT_MS));
         settings.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, String.valueOf(requestTimeoutMs(choices)));
+        if (choices.has(Feature.SEVERAL_WORKERS)) {
+            settings.put(
+                    StreamsConfig.NUM_STREAM_THREADS_CONFIG,
+                    choices.dice("workers").between(2, 4));
+        }
         if (choices.has(Feature.TASK_SCOPE)) {
             settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, StreamsConfig.TRANSACTION_SCOPE_TASK);
         }

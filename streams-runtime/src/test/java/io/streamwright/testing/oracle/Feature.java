@@ -56,6 +56,8 @@ enum Feature {
     // ---- disturbances
     /** Two or three instances instead of one. */
     SEVERAL_INSTANCES(2),
+    /** Two to four workers instead of one, and appends that are slow enough to give them lanes of their own. */
+    SEVERAL_WORKERS(2),
     /** {@code transaction.scope=task}. */
     TASK_SCOPE(3),
     /** {@code repartition.hand.over=true}. */

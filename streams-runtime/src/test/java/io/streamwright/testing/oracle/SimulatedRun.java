@@ -90,6 +90,9 @@ final class SimulatedRun implements AutoCloseable {
         app.createTopic(RandomTopology.UNRELATED, 2);
         app.createTopic(Draft.OUTPUT, 1);
         app.createTopic(FailingRecords.TOPIC, 1);
+        if (choices.has(Feature.SEVERAL_WORKERS)) {
+            app.cluster().slowDownAppends(choices.dice("appends").pick(List.of(5, 20, 20, 60)));
+        }
         exposure = new Exposure(app);
         bystanders = new Bystanders(app, exposure);
         disturbances = new Disturbances(choices, app, exposure, bystanders, idleMs);

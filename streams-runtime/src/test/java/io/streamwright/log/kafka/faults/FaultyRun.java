@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.kafka.SlowSends;
 import io.streamwright.log.kafka.WrappedClients;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.RestoreOptions;
@@ -88,7 +89,10 @@ final class FaultyRun implements AutoCloseable {
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);
         settings.put("num.standby.replicas", 1);
-        settings.put("num.stream.threads", 1 + random.nextInt(2));
+        settings.put("num.stream.threads", 1 + random.nextInt(4));
+        if (random.nextBoolean()) { // the workers then get lanes of their own
+            settings.put("producer.interceptor.classes", SlowSends.class.getName());
+        }
         if (random.nextInt(5) == 0) {
             settings.put("transaction.scope", "task");
         }
