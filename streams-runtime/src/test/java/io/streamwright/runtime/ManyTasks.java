@@ -6,14 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
-import com.google.common.reflect.Reflection;
 import io.streamwright.Topology;
 import io.streamwright.errors.DefaultProductionExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
@@ -30,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
@@ -88,7 +84,7 @@ final class ManyTasks implements AutoCloseable {
                 return Response.resume();
             }
         });
-        app = new StreamsApp(topology(), all, new RevealingMembership());
+        app = new StreamsApp(topology(), all, new RevealingMembership(joined -> membership = joined));
         app.setTransactionErrorHandler(handler);
         app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
         app.start();
@@ -191,25 +187,6 @@ final class ManyTasks implements AutoCloseable {
             if (record.value().equals("odd") && context().taskId().equals(ODD_ONE)) {
                 oddBehaviour.accept(context());
             }
-        }
-    }
-
-    private final class RevealingMembership implements LogProvider {
-        @Override
-        public boolean accepts(String address) {
-            return true;
-        }
-
-        @Override
-        public LogClient open(String address, Map<String, ?> config) {
-            LogClient log = Logs.open(address, config);
-            return Reflection.newProxy(LogClient.class, (proxy, method, args) -> {
-                Object result = GroupCommitLog.call(log, method, args);
-                if (result instanceof GroupMembership joined) {
-                    membership = joined;
-                }
-                return result;
-            });
         }
     }
 }

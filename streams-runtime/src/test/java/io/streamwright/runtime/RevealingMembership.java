@@ -1,0 +1,29 @@
+package io.streamwright.runtime;
+
+import com.google.common.reflect.Reflection;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.Logs;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Opens the installed logs, and passes on the group membership of the application, so that a test can request rebalances. */
+record RevealingMembership(Consumer<GroupMembership> receiver) implements LogProvider {
+    @Override
+    public boolean accepts(String address) {
+        return true;
+    }
+
+    @Override
+    public LogClient open(String address, Map<String, ?> config) {
+        LogClient log = Logs.open(address, config);
+        return Reflection.newProxy(LogClient.class, (proxy, method, args) -> {
+            Object result = GroupCommitLog.call(log, method, args);
+            if (result instanceof GroupMembership joined) {
+                receiver.accept(joined);
+            }
+            return result;
+        });
+    }
+}
