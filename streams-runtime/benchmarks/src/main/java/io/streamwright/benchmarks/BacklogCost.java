@@ -67,6 +67,10 @@ record BacklogCost(
                 peakRssMegabytes);
     }
 
+    double jitPercent() {
+        return 100 * jitSeconds / appCpuSeconds;
+    }
+
     double recordsPerSecond() {
         return records / seconds;
     }

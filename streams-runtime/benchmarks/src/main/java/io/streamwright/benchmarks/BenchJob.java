@@ -37,12 +37,15 @@ import picocli.CommandLine.Parameters;
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
     private static final List<Integer> STATE_MEGABYTES = List.of(1_000, 10_000);
+    private static final List<Integer> THREAD_COUNTS = List.of(1, 4, 16);
     private static final int SUSTAINED_SECONDS = 60;
 
     /** The warm-up is twice as long, and must outlast the broker's first compaction of the changelogs. */
     private static final int LEDGER_SECONDS = 25;
 
-    @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all but scattered).")
+    @Parameters(
+            paramLabel = "WORKLOAD",
+            description = "${COMPLETION-CANDIDATES} (default: all but scattered and threads).")
     List<Workload> workloadArguments = new ArrayList<>();
 
     @Option(names = "--workloads", paramLabel = "WORKLOAD", arity = "1..*", description = "The same as WORKLOAD.")
@@ -75,7 +78,7 @@ public final class BenchJob extends Job {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, a pod, cdc, scattered, failures or partitions alone).")
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, a pod, cdc, scattered, threads, failures or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -131,6 +134,21 @@ public final class BenchJob extends Job {
             description = "The parts of the workload failures: ${COMPLETION-CANDIDATES} (default: all).")
     List<FailureKind> cells = new ArrayList<>();
 
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            arity = "1..*",
+            description = "The stream threads of the workload threads (default: 1 4 16).")
+    @Between(max = 64)
+    List<Integer> threadCounts = new ArrayList<>();
+
+    @Option(
+            names = "--programs",
+            paramLabel = "NAME",
+            arity = "1..*",
+            description = "The parts of the workload threads: ${COMPLETION-CANDIDATES} (default: all).")
+    List<ThreadsRun.Program> programs = new ArrayList<>();
+
     @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
     @Between(max = 2000)
     int scale = 100;
@@ -173,9 +191,11 @@ public final class BenchJob extends Job {
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean sustainedOnly = plan.keySet().stream()
                 .allMatch(workload -> workload == Workload.FAILURES || Workload.NEXMARK.contains(workload));
-        boolean longOnly = Set.of(Workload.CDC, Workload.SCATTERED).containsAll(plan.keySet());
+        boolean longOnly =
+                Set.of(Workload.CDC, Workload.SCATTERED, Workload.THREADS).containsAll(plan.keySet());
         Optional<Pod> pod = podMebibytes.map(Pod::new);
-        List<String> options = new ArrayList<>(pod.map(Pod::jvmOptions).orElse(List.of("-Xmx1g")));
+        List<String> options = new ArrayList<>(pod.map(Pod::jvmOptions)
+                .orElse(List.of(plan.containsKey(Workload.THREADS) ? ThreadsRun.HEAP : "-Xmx1g")));
         options.addAll(jvmOptions);
         int runs =
                 runCount.orElse(pod.isPresent() || longOnly || quick || backlog || ledgerOnly || sustainedOnly ? 1 : 3);
@@ -221,6 +241,12 @@ public final class BenchJob extends Job {
                     for (int partitions : partitionCounts.isEmpty() ? List.of(4) : partitionCounts) {
                         suite.inPod(pod.get(), part.getKey(), partitions, part.getValue());
                     }
+                } else if (part.getKey() == Workload.THREADS) {
+                    new ThreadsRun(testbed, suite, console, scale)
+                            .run(
+                                    programs.isEmpty() ? List.of(ThreadsRun.Program.values()) : programs,
+                                    threadCounts.isEmpty() ? THREAD_COUNTS : threadCounts,
+                                    part.getValue());
                 } else if (isBacklog(part.getKey())) {
                     suite.backlog(part.getKey(), part.getValue());
                 } else {
@@ -250,10 +276,15 @@ public final class BenchJob extends Job {
         if (workloads.isEmpty()) {
             workloads = backlog
                     ? Workload.BACKLOG
-                    : quick ? Workload.QUICK : List.copyOf(EnumSet.complementOf(EnumSet.of(Workload.SCATTERED)));
+                    : quick
+                            ? Workload.QUICK
+                            : List.copyOf(EnumSet.complementOf(EnumSet.of(Workload.SCATTERED, Workload.THREADS)));
         }
         if (chosen.isEmpty() && quick) {
             chosen = List.of(Engine.KS_TUNED, Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
+        }
+        if (workloads.contains(Workload.THREADS) && Set.copyOf(workloads).size() > 1) {
+            throw new UsageException("the workload threads has a larger heap, so run it without others");
         }
         Map<Workload, List<Engine>> plan = new EnumMap<>(Workload.class);
         for (Workload workload : workloads) {

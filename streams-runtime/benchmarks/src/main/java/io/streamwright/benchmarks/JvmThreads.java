@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.DoubleBinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,11 +26,15 @@ enum JvmThreads {
     }
 
     double cpuSeconds(long pid) {
-        return sum(pid, "schedstat", CPU_NANOS) / 1e9;
+        return combine(pid, "schedstat", CPU_NANOS, Double::sum) / 1e9;
+    }
+
+    double busiestCpuSeconds(long pid) {
+        return combine(pid, "schedstat", CPU_NANOS, Math::max) / 1e9;
     }
 
     double readBytes(long pid) {
-        return sum(pid, "io", READ_BYTES);
+        return combine(pid, "io", READ_BYTES, Double::sum);
     }
 
     /** Returns the bytes that all threads of a process have written to files. */
@@ -41,16 +46,16 @@ enum JvmThreads {
         }
     }
 
-    private double sum(long pid, String file, Pattern figure) {
-        double sum = 0;
+    private double combine(long pid, String file, Pattern figure, DoubleBinaryOperator combination) {
+        double all = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads) {
-                sum += ofThread(thread, file, figure);
+                all = combination.applyAsDouble(all, ofThread(thread, file, figure));
             }
         } catch (IOException unknown) {
             return Double.NaN;
         }
-        return sum;
+        return all;
     }
 
     private double ofThread(Path thread, String file, Pattern figure) throws IOException {

@@ -42,7 +42,7 @@ final class Suite {
     private static final int EMBEDDED_RATE = 20_000;
 
     /** A tenth of 1,000,000 rows with a 96-byte key, a sum and a timestamp. */
-    private static final long SMALL_BUDGET_BYTES = 11_200_000;
+    static final long SMALL_BUDGET_BYTES = 11_200_000;
 
     /** Whether a feature is on in consecutive trials. This order cancels a steady drift of the machine and the broker. */
     private static final List<Boolean> ON_AND_OFF = List.of(true, false, false, true);
@@ -51,6 +51,9 @@ final class Suite {
     private static final int LATENCY_ROUNDS_PER_RUN = 5;
 
     private static final int LATENCY_WARM_UP_ROUNDS = 2;
+
+    /** The part of the first backlog that warms up the broker. */
+    private static final int REHEARSED_PERCENT = 20;
 
     private final Testbed testbed;
     private final Console console;
@@ -120,6 +123,7 @@ final class Suite {
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
             case FAILURES -> failures(engines);
+            case THREADS -> throw new IllegalArgumentException("ThreadsRun runs this workload");
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
     }
@@ -160,6 +164,7 @@ final class Suite {
                 .ratio("RSS vs ks", Engine::isKafkaStreams, SteadyState::peakRssMegabytes)
                 .median("measured s", "%.0f", run -> run.work().seconds())
                 .median("JIT s", "%.1f", run -> run.work().jitSeconds())
+                .median("JIT", "%.0f %%", run -> run.work().jitPercent())
                 .print(console);
     }
 
@@ -173,7 +178,13 @@ final class Suite {
             // A new broker takes more CPU time for its first backlog, which would count against the first engine.
             hasRehearsedBacklog = true;
             console.err().println("warming up the broker with a trial that does not count");
-            runEach(engines.subList(0, 1), Trial.Mode.BACKLOG, engine -> input, settings, measurement, new Results<>());
+            runEach(
+                    engines.subList(0, 1),
+                    Trial.Mode.BACKLOG,
+                    engine -> input.scaled(REHEARSED_PERCENT),
+                    settings,
+                    measurement,
+                    new Results<>());
         }
         Results<BacklogCost> results = repeat(engines, Trial.Mode.BACKLOG, engine -> input, settings, measurement);
         if (Workload.NEXMARK.contains(query)) {
@@ -193,7 +204,7 @@ final class Suite {
                                 engines,
                                 Trial.Mode.BACKLOG,
                                 engine -> input,
-                                Map.of(),
+                                Map.of(EngineSettings.THREADS, "1"),
                                 trial -> Pod.measure(testbed, trial)))
                 .print(console);
     }
@@ -232,6 +243,7 @@ final class Suite {
                 .ratio("CPU vs plain", Engine.PLAIN_CLIENTS::equals, BacklogCost::cpuSecondsPerMillion)
                 .median("broker s", "%.1f", BacklogCost::brokerCpuSeconds)
                 .median("JIT s", "%.1f", BacklogCost::jitSeconds)
+                .median("JIT", "%.0f %%", BacklogCost::jitPercent)
                 .median("GC s", "%.1f", BacklogCost::gcSeconds)
                 .median("RocksDB s", "%.1f", BacklogCost::rocksDbSeconds)
                 .median("state MB", "%.0f", run -> run.stateBytes() / 1e6)
@@ -348,6 +360,7 @@ final class Suite {
                 .median("peak RSS MB", "%.0f", Throughput::peakRssMegabytes)
                 .median("measured s", "%.1f", Throughput::seconds)
                 .median("JIT s", "%.1f", Throughput::jitSeconds)
+                .median("JIT", "%.0f %%", Throughput::jitPercent)
                 .print(console);
     }
 
@@ -417,7 +430,7 @@ final class Suite {
                 engines,
                 Trial.Mode.DRIVEN,
                 engine -> input,
-                Map.of("num.stream.threads", "2", "client.id", "ledger"),
+                Map.of(EngineSettings.THREADS, "2", "client.id", "ledger"),
                 trial -> LedgerRun.measure(testbed, trial, ledgerIdles));
         ToDoubleFunction<LedgerCost> heap = run -> run.footprint().liveHeapMegabytes();
         ToDoubleFunction<LedgerCost> p50 = run -> run.latency().p50Ms();
@@ -596,7 +609,7 @@ final class Suite {
     }
 
     /** The engines take turns, so that a drift of the machine affects all of them. */
-    private <R> Results<R> repeat(
+    <R> Results<R> repeat(
             List<Engine> engines,
             Trial.Mode mode,
             Function<Engine, Input> input,
@@ -647,7 +660,7 @@ final class Suite {
         console.printLine("%nFAILED: %s: %s", engine, failure);
     }
 
-    private interface Measurement<R> {
+    interface Measurement<R> {
         R of(Trial trial) throws IOException, InterruptedException;
     }
 }

@@ -32,6 +32,8 @@ final class TrialProcess implements AutoCloseable {
         if (trial.mode() == Trial.Mode.FAILING) {
             command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
         }
+        // Compiler threads that end would take their CPU time out of the figures.
+        command.add("-XX:-UseDynamicNumberOfCompilerThreads");
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName()));
         for (Trial each : trials) {

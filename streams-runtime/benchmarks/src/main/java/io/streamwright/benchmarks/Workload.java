@@ -53,6 +53,8 @@ enum Workload {
     INSPECTOR,
     /** A copy and a count while a task fails or records are skipped. Also called {@code skips}. */
     FAILURES,
+    /** Backlogs on 64 partitions with 1, 4 and 16 threads; see {@link ThreadsRun}. */
+    THREADS,
     /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
     DATABASE;
 
@@ -88,7 +90,7 @@ enum Workload {
             case LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
-            case PARTITIONS, SCATTERED, FAILURES ->
+            case PARTITIONS, SCATTERED, FAILURES, THREADS ->
                 throw new IllegalStateException("the input of " + this + " depends on the options");
         };
     }
@@ -134,7 +136,7 @@ enum Workload {
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
-                    case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
+                    case PARTITIONS_64, LATENCY, LATENCY_64, THREADS -> Set.of(Engine.KS_TUNED);
                     case PARTITIONS, RESTORE -> Set.of(Engine.KS_DEFAULT);
                     case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                         Set.<Engine>of();
@@ -142,7 +144,7 @@ enum Workload {
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (NEXMARK.contains(this)
-                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS, FAILURES)
+                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS, FAILURES, THREADS)
                         .contains(this)) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
@@ -164,7 +166,7 @@ enum Workload {
             case LATENCY, LATENCY_64, UNIQUE_KEYS, FAILURES -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS, SCATTERED ->
+            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS, SCATTERED, THREADS ->
                 engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }

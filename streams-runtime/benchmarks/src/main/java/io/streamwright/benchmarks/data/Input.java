@@ -14,6 +14,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
     public Dataset dataset() {
         return switch (pipeline) {
             case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> new Payloads(records, partitions);
+            case GLOBAL_TABLE -> new LookedUpPayloads(new Payloads(records, partitions));
             case WORD_COUNT -> new Lines(records);
             case SUM, WIDE_SUM, SCATTERED, LARGE_ROWS, COPY_AND_COUNT -> amounts();
             case CDC -> new Shop(records);

@@ -6,6 +6,8 @@ import java.util.Optional;
 /** The computations that the engines implement. */
 public enum Pipeline {
     PASS_THROUGH,
+    /** Pass-through with a lookup in a global table. Not implemented for Flink. */
+    GLOBAL_TABLE,
     WORD_COUNT,
     SUM,
     WIDE_SUM,

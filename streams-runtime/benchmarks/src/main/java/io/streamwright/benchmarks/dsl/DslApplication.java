@@ -7,6 +7,7 @@ import io.streamwright.benchmarks.data.Amounts;
 import io.streamwright.benchmarks.data.Events;
 import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Lines;
+import io.streamwright.benchmarks.data.LookedUpPayloads;
 import io.streamwright.benchmarks.data.Orders;
 import io.streamwright.benchmarks.data.Payloads;
 import io.streamwright.benchmarks.data.Payments;
@@ -48,6 +49,7 @@ public final class DslApplication {
         StreamsBuilder builder = new StreamsBuilder();
         switch (trial.input().pipeline()) {
             case PASS_THROUGH -> passThrough(builder, trial);
+            case GLOBAL_TABLE -> lookUp(builder, trial);
             case WORD_COUNT -> wordCount(builder, trial);
             case SUM -> sum(builder, trial, LONG);
             case WIDE_SUM -> sum(builder, trial, STRING);
@@ -89,6 +91,15 @@ public final class DslApplication {
     private static void passThrough(StreamsBuilder builder, Trial trial) {
         builder.stream(trial.inputTopic(), Consumed.with(BYTES, BYTES))
                 .mapValues(Payloads::transform)
+                .to(trial.outputTopic(), Produced.with(BYTES, BYTES));
+    }
+
+    private static void lookUp(StreamsBuilder builder, Trial trial) {
+        builder.stream(trial.inputTopic(), Consumed.with(BYTES, BYTES))
+                .join(
+                        builder.globalTable(trial.secondInputTopic(), Consumed.with(LONG, LONG)),
+                        (key, value) -> LookedUpPayloads.rowOf(key),
+                        (value, row) -> Payloads.transform(value))
                 .to(trial.outputTopic(), Produced.with(BYTES, BYTES));
     }
 

@@ -48,7 +48,7 @@ import org.apache.flink.util.Collector;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Runs a trial on a local Flink cluster, with parallelism 1 and an exactly-once Kafka sink. */
+/** Runs a trial on a local Flink cluster, with the others' number of threads as its parallelism, and an exactly-once Kafka sink. */
 public final class FlinkJob {
     private static final Codec<byte[]> BYTES =
             new Codec<>(PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO, bytes -> bytes, bytes -> bytes);
@@ -81,7 +81,8 @@ public final class FlinkJob {
             settings.put(host, "127.0.0.1");
         }
         settings.putAll(trial.settings());
-        environment = StreamExecutionEnvironment.createLocalEnvironment(1, Configuration.fromMap(settings));
+        environment = StreamExecutionEnvironment.createLocalEnvironment(
+                EngineSettings.threads(trial), Configuration.fromMap(settings));
     }
 
     public static AutoCloseable start(Trial trial) throws Exception {
@@ -96,7 +97,16 @@ public final class FlinkJob {
             case SLOW_CALLS, FAST_CALLS ->
                 job.calls(trial.input().pipeline().service().orElseThrow());
             case Q5, Q7, Q8, Q11, Q17, Q19 -> job.nexmark();
-            case CDC, SCATTERED, LARGE_ROWS, LEDGER, ROWS, COPY_AND_COUNT, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
+            case GLOBAL_TABLE,
+                    CDC,
+                    SCATTERED,
+                    LARGE_ROWS,
+                    LEDGER,
+                    ROWS,
+                    COPY_AND_COUNT,
+                    UNIQUE_KEYS,
+                    LARGE_JOIN,
+                    LARGE_SESSIONS ->
                 throw new IllegalArgumentException(trial.input().pipeline() + " has no Flink job");
         }
         JobClient client = job.environment.executeAsync(trial.id());
@@ -119,14 +129,14 @@ public final class FlinkJob {
         return trial.mode() == Trial.Mode.SUSTAINED;
     }
 
-    /** Each partition of the input is in order. */
+    /** The watermark lags by the other engines' grace, so Flink keeps as many rows and windows. */
     private void nexmark() {
         var type = TypeInformation.of(AuctionEvent.class);
         DataStream<AuctionEvent> events = read(
                         trial.inputTopic(),
                         LONG,
                         new Codec<>(type, AuctionEvent::read, AuctionEvent::toBytes),
-                        WatermarkStrategy.forMonotonousTimestamps())
+                        WatermarkStrategy.forBoundedOutOfOrderness(trial.grace()))
                 .map(record -> record.f1, type);
         write(new FlinkNexmark(events).results(trial.input().pipeline()), BYTES, BYTES);
     }
@@ -213,6 +223,7 @@ public final class FlinkJob {
             String topic, Codec<K> keys, Codec<V> values, WatermarkStrategy<Tuple2<K, V>> watermarks) {
         Properties settings = new Properties();
         settings.putAll(EngineSettings.TUNED_CONSUMER);
+        settings.putAll(EngineSettings.TUNED_SOCKETS);
         settings.setProperty("isolation.level", "read_committed");
         KafkaSourceBuilder<Tuple2<K, V>> source = KafkaSource.<Tuple2<K, V>>builder()
                 .setBootstrapServers(trial.address())
@@ -227,6 +238,7 @@ public final class FlinkJob {
     private <K, V> void write(DataStream<Tuple2<K, V>> results, Codec<K> keys, Codec<V> values) {
         Properties settings = new Properties();
         settings.putAll(EngineSettings.TUNED_PRODUCER);
+        settings.putAll(EngineSettings.TUNED_SOCKETS);
         settings.setProperty("transaction.timeout.ms", "600000"); // Flink's default exceeds the broker's maximum
         String topic = trial.outputTopic();
         results.sinkTo(KafkaSink.<Tuple2<K, V>>builder()

@@ -19,6 +19,15 @@ public final class EngineSettings {
     /** Not an engine setting: the name of the trial's {@link FailureKind}. */
     public static final String FAILURE_KIND = "benchmark.failure.kind";
 
+    /** Not an engine setting: makes the JVM of a backlog record its {@link ThreadUse}. */
+    public static final String THREAD_USE = "benchmark.thread.use";
+
+    public static final String THREADS = "num.stream.threads";
+
+    /** The operating system sizes the sockets' buffers, as it does for Streamwright. */
+    public static final Map<String, String> TUNED_SOCKETS =
+            Map.of("send.buffer.bytes", "-1", "receive.buffer.bytes", "-1");
+
     public static final Map<String, String> TUNED_PRODUCER = Map.of("batch.size", "262144", "linger.ms", "100");
     public static final Map<String, String> TUNED_CONSUMER = Map.of("max.poll.records", "5000");
 
@@ -35,6 +44,22 @@ public final class EngineSettings {
         return budget == null ? Runtime.getRuntime().maxMemory() / 4 : Long.parseLong(budget);
     }
 
+    /** Returns an engine's threads. For throughput, each engine on Kafka has one for each core that it has a partition for. */
+    public static int threads(Trial trial) {
+        String given = trial.settings().get(THREADS);
+        if (given != null) {
+            return Integer.parseInt(given);
+        }
+        if (trial.engine().isEmbedded()) {
+            return trial.engine() == Engine.STREAMWRIGHT_2_THREADS ? 2 : 1;
+        }
+        return trial.mode().measuresThroughput()
+                ? Math.min(
+                        Runtime.getRuntime().availableProcessors(),
+                        trial.input().partitions())
+                : 1;
+    }
+
     static Properties streams(Trial trial) {
         Engine engine = trial.engine();
         Properties settings = new Properties();
@@ -42,7 +67,7 @@ public final class EngineSettings {
         settings.setProperty("bootstrap.servers", trial.address());
         settings.setProperty("state.dir", trial.directory().resolve("state").toString());
         settings.setProperty("processing.guarantee", "exactly_once_v2");
-        settings.setProperty("num.stream.threads", engine == Engine.STREAMWRIGHT_2_THREADS ? "2" : "1");
+        settings.setProperty(THREADS, Integer.toString(threads(trial)));
         if (engine.isKafkaStreams() && engine != Engine.KS_DEFAULT) {
             tune(trial, settings);
         }
@@ -60,12 +85,18 @@ public final class EngineSettings {
         settings.remove(FAILURE_KIND);
         settings.remove(REPARTITION);
         settings.remove(KEYED_CALLS);
+        settings.remove(THREAD_USE);
         return settings;
     }
 
     private static void tune(Trial trial, Properties settings) {
         settings.putAll(TUNED_PRODUCER);
         settings.putAll(TUNED_CONSUMER);
+        settings.putAll(TUNED_SOCKETS);
+        if (trial.mode().measuresThroughput()) {
+            settings.setProperty(
+                    "commit.interval.ms", "1000"); // as long as Streamwright delays its commits when it lags
+        }
         // Room for two batches for each output and changelog partition.
         settings.setProperty(
                 "buffer.memory", Long.toString(Math.max(32L, trial.input().partitions()) << 20));
@@ -76,7 +107,7 @@ public final class EngineSettings {
         if (Pipeline.NEXMARK.contains(pipeline) || trial.mode() == Trial.Mode.BACKLOG) {
             settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
         }
-        if (pipeline == Pipeline.SCATTERED || pipeline == Pipeline.CDC) {
+        if (pipeline == Pipeline.SCATTERED || trial.mode().measuresThroughput()) {
             // A write stall or a long flush of the caches must not time out a transaction, which would wipe the stores.
             settings.setProperty("transaction.timeout.ms", "60000");
         }

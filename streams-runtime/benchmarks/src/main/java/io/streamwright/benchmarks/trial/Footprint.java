@@ -33,14 +33,18 @@ public record Footprint(
     static Footprint measure(Trial trial, Semaphore requests) throws Exception {
         try (AutoCloseable engine = trial.engine().start(trial)) {
             requests.acquire();
-            System.gc();
-            return new Footprint(
-                    ManagementFactory.getThreadMXBean().getThreadCount(),
-                    countSockets(),
-                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20),
-                    byClient("connection-count"),
-                    byClient("request-total"));
+            return take();
         }
+    }
+
+    static Footprint take() throws IOException, JMException {
+        System.gc();
+        return new Footprint(
+                ManagementFactory.getThreadMXBean().getThreadCount(),
+                countSockets(),
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20),
+                byClient("connection-count"),
+                byClient("request-total"));
     }
 
     private static Map<String, Long> byClient(String metric) throws JMException {

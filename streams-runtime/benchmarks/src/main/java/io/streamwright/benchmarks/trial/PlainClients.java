@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -18,56 +19,66 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A transactional consume-transform-produce loop on kafka-clients. */
+/** Transactional consume-transform-produce loops on kafka-clients, each with a thread and partitions of its own. */
 final class PlainClients {
-    private static final Duration COMMIT_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
     /** As long as Streamwright delays its commits under a backlog. */
-    private static final Duration BACKLOG_COMMIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
     private PlainClients() {}
 
     static AutoCloseable start(Trial trial) {
         AtomicBoolean running = new AtomicBoolean(true);
-        Thread loop = new Thread(() -> run(trial, running), "plain-clients");
-        loop.start();
+        List<Thread> loops = IntStream.range(0, EngineSettings.threads(trial))
+                .mapToObj(number -> new Thread(() -> run(trial, number, running), "plain-clients-" + number))
+                .toList();
+        loops.forEach(Thread::start);
         return () -> {
             running.set(false);
-            loop.join();
+            for (Thread loop : loops) {
+                loop.join();
+            }
         };
     }
 
-    private static void run(Trial trial, AtomicBoolean running) {
+    private static List<TopicPartition> partitionsOf(Trial trial, int loop) {
+        List<String> topics = trial.input().pipeline() == Pipeline.PASS_THROUGH
+                ? List.of(trial.inputTopic())
+                : List.of(trial.inputTopic(), trial.plainRepartitionTopic());
+        return IntStream.range(0, trial.input().partitions())
+                .filter(partition -> partition % EngineSettings.threads(trial) == loop)
+                .boxed()
+                .flatMap(partition -> topics.stream().map(topic -> new TopicPartition(topic, partition)))
+                .toList();
+    }
+
+    private static void run(Trial trial, int loop, AtomicBoolean running) {
         Map<String, Object> settings = new HashMap<>(EngineSettings.TUNED_PRODUCER);
         settings.putAll(EngineSettings.TUNED_CONSUMER);
         settings.put("bootstrap.servers", trial.address());
-        settings.put("transactional.id", trial.id());
+        settings.put("transactional.id", trial.id() + "-" + loop);
         settings.put("group.id", trial.id());
         settings.put("isolation.level", "read_committed");
         settings.put("enable.auto.commit", "false");
         settings.put("auto.offset.reset", "earliest");
-        // The operating system sizes the socket buffers, as it does for Streamwright.
-        settings.put("send.buffer.bytes", "-1");
-        settings.put("receive.buffer.bytes", "-1");
+        settings.putAll(EngineSettings.TUNED_SOCKETS);
         settings.putAll(trial.settings());
         Program program = program(trial);
-        Duration interval = trial.mode() == Trial.Mode.BACKLOG ? BACKLOG_COMMIT_INTERVAL : COMMIT_INTERVAL;
+
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             Consumer<ProducerRecord<byte[], byte[]>> send = record -> {
                 var unused = producer.send(record); // a failed send fails the commit
             };
             producer.initTransactions();
-            consumer.subscribe(
-                    trial.input().pipeline() == Pipeline.PASS_THROUGH
-                            ? List.of(trial.inputTopic())
-                            : List.of(trial.inputTopic(), trial.plainRepartitionTopic()));
+            consumer.assign(partitionsOf(trial, loop));
             while (running.get()) {
                 producer.beginTransaction();
                 Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
                 long startNanos = System.nanoTime();
-                while (System.nanoTime() - startNanos < interval.toNanos()) {
-                    ConsumerRecords<byte[], byte[]> records = consumer.poll(COMMIT_INTERVAL);
+                while (System.nanoTime() - startNanos < COMMIT_INTERVAL.toNanos()) {
+                    ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
                     for (ConsumerRecord<byte[], byte[]> record : records) {
                         program.process(record, send);
                     }

@@ -29,6 +29,10 @@ public record Throughput(
         return records / seconds;
     }
 
+    public double jitPercent() {
+        return 100 * jitSeconds / cpuSeconds;
+    }
+
     public double cpuSecondsPerMillion() {
         return 1e6 * cpuSeconds / records;
     }

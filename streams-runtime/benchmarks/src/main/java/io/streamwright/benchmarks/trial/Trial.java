@@ -114,6 +114,11 @@ public record Trial(
         /** Runs until killed; user code throws once, shortly after the state is full. The driver feeds and measures. */
         RECOVERY;
 
+        /** Returns whether an engine works as fast as it can, so that it should use all cores and may trade latency for that. */
+        public boolean measuresThroughput() {
+            return hasBacklog() && this != FAILING && this != INSPECTED;
+        }
+
         public boolean hasBacklog() {
             return this != LATENCY && this != DRIVEN && this != RECOVERY;
         }

@@ -37,7 +37,10 @@ public final class TrialMain {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
                 case FAILING -> FailureCost.measure(trial);
-                case DRIVEN, BACKLOG -> Footprint.measure(trial, requests);
+                case DRIVEN, BACKLOG ->
+                    trial.settings().containsKey(EngineSettings.THREAD_USE)
+                            ? ThreadUse.measure(trial, requests)
+                            : Footprint.measure(trial, requests);
                 case SUSTAINED -> SustainedRun.measure(trial);
                 default -> Throughput.measure(trial);
             };
