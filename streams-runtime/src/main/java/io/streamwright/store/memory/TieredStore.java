@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private static final int CPU_CACHE_BYTES = 128 << 10;
 
     private static final int MISSES_PER_LOAD = 16;
+    private static final int CONTENDED_MISSES_PER_WAIT = 16;
 
     /** The fraction of the memory budget below which cache misses also preload other entries from disk. */
     private static final double LOAD_BELOW = 0.75;
@@ -64,6 +66,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private boolean isDiskBehind;
 
     private long misses;
+    private final AtomicLong contendedMisses = new AtomicLong();
 
     /** Whether entries were evicted for lack of room. */
     private boolean hasEvicted;
@@ -117,8 +120,27 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } finally {
             lock.shared().unlock();
         }
-        cache(readVersion, List.of(key), Collections.<byte @Nullable []>singletonList(value));
+        if (lockForCaching()) {
+            cacheAndUnlock(readVersion, List.of(key), Collections.<byte @Nullable []>singletonList(value));
+        } else {
+            memory.missed();
+        }
         return value;
+    }
+
+    /**
+     * Acquires the write lock for a miss, unless that is not worth it. Waiting for another thread's disk read holds up all readers of a
+     * global store, so few misses do that. Frequent keys are still cached soon.
+     */
+    private boolean lockForCaching() {
+        if (lock.tryLockExclusively()) {
+            return true;
+        }
+        if (contendedMisses.incrementAndGet() % CONTENDED_MISSES_PER_WAIT != 0) {
+            return false;
+        }
+        lock.lockExclusively();
+        return true;
     }
 
     /**
@@ -180,11 +202,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } finally {
             lock.shared().unlock();
         }
-        cache(readVersion, missing.subList(0, values.size()), values);
+        lock.lockExclusively();
+        cacheAndUnlock(readVersion, missing.subList(0, values.size()), values);
     }
 
-    private void cache(long readVersion, List<Bytes> keys, List<byte @Nullable []> values) {
-        lock.exclusively(() -> {
+    private void cacheAndUnlock(long readVersion, List<Bytes> keys, List<byte @Nullable []> values) {
+        try {
             if (version == readVersion && evictionFailure == null) {
                 for (int index = 0; index < keys.size(); index++) {
                     resident.table().putClean(keys.get(index).get(), values.get(index));
@@ -192,7 +215,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                 }
                 account();
             }
-        });
+        } finally {
+            lock.unlockExclusively();
+        }
         reclaim();
     }
 
@@ -262,7 +287,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public long cacheMisses() {
-        return misses;
+        long contended = contendedMisses.get();
+        return misses + contended - contended / CONTENDED_MISSES_PER_WAIT; // the others were cached
     }
 
     @Override

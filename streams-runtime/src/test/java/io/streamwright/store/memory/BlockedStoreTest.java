@@ -50,6 +50,24 @@ final class BlockedStoreTest {
         }
     }
 
+    @Test
+    void lookUpWaitsForTheDisk_aMissOfAnotherThreadDoesNot() {
+        try (TieredStorage storage = open(0)) {
+            CommittedStore store = storage.store("rows");
+            CompletableFuture<?> blocked = onNewThread(() -> store.get(BLOCKING));
+            try {
+                assertThat(Uninterruptibles.awaitUninterruptibly(isBlocked, LONG))
+                        .isTrue();
+
+                assertThat(onNewThread(() -> store.get(key(1)))).succeedsWithin(LONG);
+                assertThat(store.cacheMisses()).isOne();
+            } finally {
+                goesOn.countDown();
+                assertThat(blocked).succeedsWithin(LONG);
+            }
+        }
+    }
+
     private static void read(CommittedStore store, int bytes) {
         IntStream.range(0, bytes / VALUE_BYTES).forEach(number -> store.get(key(number)));
     }
