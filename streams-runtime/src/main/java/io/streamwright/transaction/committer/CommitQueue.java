@@ -35,13 +35,13 @@ final class CommitQueue {
     private final MainLanes mainLanes;
 
     /** Commits that write to a partition that has stopped acknowledging records. */
-    private final Lane stalledLane = new Lane(/* merges= */ true);
+    private final Lane stalledLane;
 
     /** The halves of bundles that have failed. */
-    private final Lane splitLane = new Lane(/* merges= */ false);
+    private final Lane splitLane = new Lane();
 
     /** Very large commits, and those of tasks whose last commit failed. */
-    private final Lane aloneLane = new Lane(/* merges= */ false);
+    private final Lane aloneLane = new Lane();
 
     private final Iterable<Lane> lanes;
     private final LongSupplier clockMs;
@@ -59,6 +59,8 @@ final class CommitQueue {
     /** From when all committers are needed. While work waits and none is idle, that is soon. */
     private long allNeededFromMs = SteppedLoop.NEVER;
 
+    private long turns;
+
     /**
      * Creates an empty queue.
      *
@@ -75,6 +77,7 @@ final class CommitQueue {
         this.clockMs = clockMs;
         this.committers = committers;
         this.mainLanes = new MainLanes(() -> gatherings.apply(this, this::wakeCommitter), cost, limits);
+        this.stalledLane = new MergingLane(cost, limits.bundleNanos());
         this.lanes = Iterables.concat(mainLanes.all(), List.of(stalledLane, splitLane, aloneLane));
     }
 
@@ -196,19 +199,30 @@ final class CommitQueue {
             }
             return null;
         }
+        Lane lane = longestUnserved(nowMs);
+        if (lane == null) {
+            return null;
+        }
+        idle.remove(committer);
+        if (lane instanceof MainLane main) {
+            divide(main, nowMs);
+        }
+        Bundle bundle = bundleOf(lane.next(nowMs));
+        lane.inFlight = bundle;
+        lane.lastTurn = ++turns;
+        wakeIfDue();
+        return bundle;
+    }
+
+    /** The due lanes take turns, since most committers may be checking their last transactions. */
+    private @Nullable Lane longestUnserved(long nowMs) {
+        Lane chosen = null;
         for (Lane lane : lanes) {
-            if (lane.isDue(nowMs)) {
-                idle.remove(committer);
-                if (lane instanceof MainLane main) {
-                    divide(main, nowMs);
-                }
-                Bundle bundle = bundleOf(lane.next(nowMs));
-                lane.inFlight = bundle;
-                wakeIfDue();
-                return bundle;
+            if ((chosen == null || lane.lastTurn < chosen.lastTurn) && lane.isDue(nowMs)) {
+                chosen = lane;
             }
         }
-        return null;
+        return chosen;
     }
 
     private void divide(MainLane lane, long nowMs) {

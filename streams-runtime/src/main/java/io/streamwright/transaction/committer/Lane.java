@@ -19,12 +19,8 @@ class Lane {
     @Nullable
     Bundle inFlight;
 
-    /** Whether several batches go in one transaction. */
-    private final boolean merges;
-
-    Lane(boolean merges) {
-        this.merges = merges;
-    }
+    /** The number of its last bundle among those of all lanes. */
+    long lastTurn;
 
     /** Called when the lane has commits and no transaction, after it lacked one of the two. */
     void prepare(long nowMs) {}
@@ -40,7 +36,7 @@ class Lane {
 
     /** Removes the commits for the next transaction. */
     List<TaskCommit> next(long nowMs) {
-        return merges ? removeAll() : new ArrayList<>(waiting.remove());
+        return new ArrayList<>(waiting.remove());
     }
 
     /** Called when the transaction has ended, or has moved to another lane. */

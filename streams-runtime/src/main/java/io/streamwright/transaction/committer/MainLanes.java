@@ -67,7 +67,7 @@ final class MainLanes {
      */
     List<TaskCommit> divide(MainLane lane, long nowMs) {
         List<TaskCommit> moved = new ArrayList<>();
-        List<TaskCommit> gathered = lane.waiting.stream().flatMap(List::stream).toList();
+        List<TaskCommit> gathered = lane.gathered();
         long totalNanos = cost.nanosOf(recordsOf(gathered));
         long sharedNanos = lane.sharedNanosAt(nowMs);
         if (totalNanos <= sharedNanos) {
@@ -150,7 +150,7 @@ final class MainLanes {
     }
 
     /** The ordinary commits of some workers. */
-    final class MainLane extends Lane {
+    final class MainLane extends MergingLane {
         final Gathering gathering = gatherings.get();
 
         /** The records that it had gathered for its last bundle, and the time within which they could share it. */
@@ -160,12 +160,16 @@ final class MainLanes {
         private OptionalLong sentMs = OptionalLong.empty();
 
         private MainLane() {
-            super(/* merges= */ true);
+            super(cost, limits.bundleNanos);
         }
 
         private long sharedNanosAt(long nowMs) {
             long cycleNanos = TimeUnit.MILLISECONDS.toNanos(nowMs - sentMs.orElse(nowMs));
             return Math.max(MIN_SHARED_NANOS, cycleNanos / CYCLES_PER_SHARED_TIME);
+        }
+
+        private List<TaskCommit> gathered() {
+            return waiting.stream().flatMap(List::stream).toList();
         }
 
         private boolean isInUse() {
@@ -189,27 +193,11 @@ final class MainLanes {
 
         @Override
         List<TaskCommit> next(long nowMs) {
-            List<TaskCommit> commits = new ArrayList<>();
-            List<TaskCommit> rest = new ArrayList<>();
-            long records = 0;
-            for (TaskCommit commit : removeAll()) {
-                if (rest.isEmpty()
-                        && (records == 0
-                                || cost.cautiousNanosOf(records + commit.records.count) <= limits.bundleNanos)) {
-                    commits.add(commit);
-                    records += commit.records.count;
-                } else {
-                    rest.add(commit);
-                }
-            }
-            if (!rest.isEmpty()) {
-                waiting.add(rest);
-            }
-            lastRecords = records + recordsOf(rest);
+            lastRecords = recordsOf(gathered());
             lastSharedNanos = sharedNanosAt(nowMs);
             sentMs = OptionalLong.of(nowMs);
             gathering.sent(nowMs);
-            return commits;
+            return super.next(nowMs);
         }
 
         @Override
