@@ -34,6 +34,11 @@ public interface GroupCommitSupport {
     /** Opens a transactional producer, as {@link LogClient#openWriter} does. The id must have been {@link #settle}d. */
     Writer openSharedWriter(WriterOptions options);
 
+    /** Returns what such a producer needs for each partition that it writes. */
+    default CompressorSize compressorSize() {
+        return CompressorSize.NONE;
+    }
+
     /**
      * Returns a check that rejects the records that a writer would reject in this partition. It is valid for one
      * transaction.

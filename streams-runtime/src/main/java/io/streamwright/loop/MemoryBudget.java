@@ -80,6 +80,16 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
                 (spareBytes - JVM_BYTES) / AVAILABLE_BYTES_PER_CACHE_BYTE, MIN_CACHE_BYTES, wantedBytes);
     }
 
+    /** Returns the memory beside the heap that neither the JVM nor RocksDB needs. */
+    public long unclaimedBytes() {
+        return Math.max(
+                0,
+                totalBytes.orElse(Long.MAX_VALUE)
+                        - heapBytes
+                        - JVM_BYTES
+                        - NATIVE_BYTES_PER_CACHE_BYTE * rocksDbCacheBytes());
+    }
+
     /** Returns how much all tasks together may pass to RocksDB at once. */
     public long writeBatchBytes() {
         return rocksDbCacheBytes() / 2;

@@ -104,7 +104,10 @@ final class TaskWriters {
                         resources,
                         instanceName(log, membership),
                         loadOf(tasks),
-                        CommitCapacity.ofProcess(Math.min(settings.workers().count(), tasks.size())),
+                        // A lane writes to about as many partitions as there are tasks.
+                        CommitCapacity.ofProcess(
+                                Math.min(settings.workers().count(), tasks.size()),
+                                support.compressorSize().times(tasks.size())),
                         handOver,
                         log.hasSharedGroups(),
                         untraced)

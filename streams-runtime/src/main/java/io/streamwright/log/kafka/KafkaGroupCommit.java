@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
+import io.streamwright.log.CompressorSize;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
@@ -46,6 +47,7 @@ record KafkaGroupCommit(
         RecordChecks checks,
         TransactionLogCheck transactionLog,
         TransactionEnds ends,
+        CompressorSize compressorSize,
         BiFunction<WriterOptions, RecordChecks, Writer> writers)
         implements GroupCommitSupport {
     /** A coordinator takes one id per request, and all requests of a call share its timeout. */

@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import com.google.common.base.Suppliers;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.KafkaClientSupplier;
+import io.streamwright.log.CompressorSize;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
@@ -240,6 +241,7 @@ final class KafkaLogClient implements LogClient {
                 newRecordChecks(/* boundsWait= */ true),
                 transactionLog,
                 ends,
+                CompressorSize.of(KafkaLogSettings.compression(settings.configuredProducer())),
                 this::openSharedWriter));
     }
 

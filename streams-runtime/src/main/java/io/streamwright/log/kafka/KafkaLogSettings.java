@@ -368,7 +368,12 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
     }
 
     static boolean compresses(Map<String, Object> producer) {
-        return !"none".equals(String.valueOf(producer.getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none")));
+        return !compression(producer).equals("none");
+    }
+
+    static String compression(Map<String, Object> producer) {
+        return String.valueOf(producer.getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none"))
+                .trim();
     }
 
     /** Returns how many replicas new topics get; empty if that is left to the broker. */

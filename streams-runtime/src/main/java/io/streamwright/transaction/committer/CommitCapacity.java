@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.bytes.HeapShare;
+import io.streamwright.log.CompressorSize;
 import io.streamwright.loop.MemoryBudget;
 
 /**
@@ -18,17 +19,30 @@ public record CommitCapacity(int workers, int maxLanes, long maxBufferBytes) {
     /** Room for two of the largest batches that brokers accept by default. */
     private static final long MIN_PRODUCER_BYTES = 2L << 20;
 
-    /** Returns what this process has the memory for. */
-    public static CommitCapacity ofProcess(int workers) {
-        return of(workers, Runtime.getRuntime().maxMemory(), MemoryBudget.directBytesOfProcess());
+    private static final int HEAP_BYTES_PER_COMPRESSOR_BYTE = 8;
+
+    /**
+     * Returns what this process has the memory for.
+     *
+     * @param compressors those of one lane
+     */
+    public static CommitCapacity ofProcess(int workers, CompressorSize compressors) {
+        return of(workers, MemoryBudget.PROCESS, MemoryBudget.directBytesOfProcess(), compressors);
     }
 
     /** Producers get a quarter of the direct memory. */
-    static CommitCapacity of(int workers, long heapBytes, long directBytes) {
+    static CommitCapacity of(int workers, MemoryBudget memory, long directBytes, CompressorSize compressors) {
+        long heapBytes = memory.heapBytes();
         long producerBytes = Math.min(HeapShare.PRODUCER_BUFFERS.of(heapBytes), directBytes / 4);
-        long committers =
-                Longs.constrainToRange(producerBytes / MIN_PRODUCER_BYTES, SharedCommitters.MIN_COUNT, MAX_COMMITTERS);
-        int lanes = (int) committers - CommitQueue.SIDE_LANES;
+        long committers = Math.min(producerBytes / MIN_PRODUCER_BYTES, MAX_COMMITTERS);
+        int lanes = (int) Math.max(
+                1,
+                Longs.min(
+                        committers - CommitQueue.SIDE_LANES,
+                        heapBytes / HEAP_BYTES_PER_COMPRESSOR_BYTE / Math.max(1, compressors.heapBytes()),
+                        compressors.nativeBytes() == 0
+                                ? Long.MAX_VALUE
+                                : memory.unclaimedBytes() / compressors.nativeBytes()));
         return new CommitCapacity(workers, lanes, HeapShare.UNCOMMITTED_OUTPUT.of(heapBytes, lanes));
     }
 }

@@ -49,6 +49,9 @@ public final class SharedCommitters implements Committers {
     /** The main lanes for which the memory is divided. Volatile: raised under this object's lock, and read by the committers. */
     private volatile int plannedLanes;
 
+    /** The number of producers among which the oldest open one has divided the memory. */
+    private int producersAtRenewal;
+
     /**
      * Starts the committers. They first end the transactions of an earlier run of this instance.
      *
@@ -112,7 +115,11 @@ public final class SharedCommitters implements Committers {
         plannedLanes = lanes;
         budget.resize(
                 Math.min(capacity.maxBufferBytes(), lanes * resources.settings().bufferBytes()));
-        renewProducers(); // with smaller buffers
+        // Renewing pauses all commits, which one more worker, as for a hung task, is not worth.
+        if (lanes + CommitQueue.SIDE_LANES >= 2 * producersAtRenewal) {
+            producersAtRenewal = lanes + CommitQueue.SIDE_LANES;
+            renewProducers(); // with smaller buffers
+        }
         while (committers.size() < lanes + CommitQueue.SIDE_LANES) {
             int number = committers.size();
             ParkedIds.Sequence own = parked.sequence(number, () -> plannedLanes + CommitQueue.SIDE_LANES);

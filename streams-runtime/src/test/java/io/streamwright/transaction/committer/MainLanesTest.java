@@ -5,6 +5,7 @@ import static io.streamwright.log.simulated.Partition.Availability.NO_LEADER;
 import static io.streamwright.transaction.committer.SteppedCommitters.TRANSACTION_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.log.CompressorSize;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
@@ -17,6 +18,7 @@ import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.log.simulated.Timeline;
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
@@ -134,6 +137,19 @@ class MainLanesTest {
     }
 
     @Test
+    void oneMoreWorker_closesNoProducer() {
+        instance = new SteppedCommitters(cluster, "instance", directory);
+        workers.add(instance.committers.attend(() -> {}));
+        runUntil(cluster::isGroupStable);
+        commitAll(Stream.of(sealed(0, "out", 1)));
+
+        workers.add(instance.committers.attend(() -> {}));
+        commitAll(Stream.of(sealed(0, "out", 1)));
+
+        assertThat(instance.client.writersOpened()).isEqualTo(2);
+    }
+
+    @Test
     void rebalanceBeginsDuringALongAppend_theOffsetsGoBeforeTheRemainingRecords() {
         var isWriting = new boolean[1];
         start(member -> Proxies.around(GroupMembership.class, member, (method, arguments, call) -> {
@@ -188,10 +204,29 @@ class MainLanesTest {
     @ParameterizedTest(name = "heap={0} MiB, direct={1} MiB")
     @CsvSource({"128, 128, 1, 4", "256, 256, 7, 10", "1024, 1024, 29, 64", "1024, 10, 1, 64", "16384, 16384, 29, 1024"})
     void lanesAndTheirBuffers_stayWithinTheMemory(long heap, long direct, int lanes, long bufferMebibytes) {
-        CommitCapacity capacity = CommitCapacity.of(16, heap << 20, direct << 20);
+        CommitCapacity capacity = CommitCapacity.of(
+                16, new MemoryBudget(OptionalLong.empty(), heap << 20), direct << 20, CompressorSize.NONE);
 
         assertThat(capacity.maxLanes()).isEqualTo(lanes);
         assertThat(capacity.maxBufferBytes() >> 20).isEqualTo(bufferMebibytes);
+    }
+
+    @ParameterizedTest(name = "{0}, limit={1} MiB, heap={2} MiB")
+    @CsvSource({
+        "none, 1024, 256, 7",
+        "lz4, 1024, 256, 4",
+        "zstd, 1024, 256, 3",
+        "zstd, 1280, 1024, 1",
+        "gzip, 1792, 1024, 13",
+        "zstd, 8192, 4096, 29"
+    })
+    void compressorsOfAllLanes_stayWithinTheContainer(String compression, long limit, long heap, int lanes) {
+        var memory = new MemoryBudget(OptionalLong.of(limit << 20), heap << 20);
+
+        CommitCapacity capacity = CommitCapacity.of(
+                16, memory, heap << 20, CompressorSize.of(compression).times(64));
+
+        assertThat(capacity.maxLanes()).isEqualTo(lanes);
     }
 
     private void start() {

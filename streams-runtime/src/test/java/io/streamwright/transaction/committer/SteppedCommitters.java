@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorResponse;
+import io.streamwright.log.CompressorSize;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
@@ -12,12 +13,14 @@ import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.log.simulated.Timeline;
 import io.streamwright.loop.Jitter;
+import io.streamwright.loop.MemoryBudget;
 import io.streamwright.loop.SteppedLoops;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -61,7 +64,8 @@ final class SteppedCommitters {
                 resources,
                 instance,
                 new WriterLoad(SharedCommitters.MIN_COUNT, cluster.topics().names(), Set.of(), false),
-                CommitCapacity.of(1, HEAP_BYTES, HEAP_BYTES),
+                CommitCapacity.of(
+                        1, new MemoryBudget(OptionalLong.empty(), HEAP_BYTES), HEAP_BYTES, CompressorSize.NONE),
                 Optional.empty(),
                 true,
                 loops);
