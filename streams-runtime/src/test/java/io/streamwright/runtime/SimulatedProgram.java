@@ -41,7 +41,7 @@ record SimulatedProgram(Blueprint blueprint, StreamsConfig config, Clock clock) 
                 directory,
                 new WorkerSettings(
                         "app",
-                        1,
+                        given.workers().count(),
                         given.workers().pollMs(),
                         given.workers().purgeIntervalMs(),
                         new ErrorRules(
@@ -91,9 +91,10 @@ record SimulatedProgram(Blueprint blueprint, StreamsConfig config, Clock clock) 
             }
         }
 
+        /** Allows no thread for standby tasks, which would not be a simulated one. */
         @Override
         public boolean tryAddThread(String name) {
-            return false;
+            return name.contains("-worker-");
         }
 
         Optional<RuntimeException> first() {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.LongRuns;
@@ -54,6 +57,28 @@ final class BatchOracleTest {
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, moreFeatures, directory);
+    }
+
+    /** Without faults, an instance has one producer more than it has lanes. */
+    @Test
+    @Tag("slow")
+    void severalWorkers_getSeveralLanes(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        Set<Feature> only = Set.of(Feature.SEVERAL_WORKERS);
+        var producers = new AtomicInteger();
+        UnaryOperator<LogClient> counting = log -> Defect.withSupport(
+                log,
+                support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", writer -> {
+                    producers.incrementAndGet();
+                    return writer;
+                }));
+
+        for (long seed = 0; seed < 20 && producers.get() <= 2; seed++) {
+            producers.set(0);
+            assertThat(Trial.run(new Choices(seed, only, only, any -> true), directory, counting))
+                    .isEmpty();
+        }
+
+        assertThat(producers).hasValueGreaterThan(2);
     }
 
     static LongStream seeds() {

@@ -245,7 +245,7 @@ enum Defect {
                         .toList());
     }
 
-    private static LogClient withSupport(LogClient log, UnaryOperator<GroupCommitSupport> change) {
+    static LogClient withSupport(LogClient log, UnaryOperator<GroupCommitSupport> change) {
         return Proxies.mapping(
                 LogClient.class, log, "groupCommit", (Optional<GroupCommitSupport> support) -> support.map(change));
     }

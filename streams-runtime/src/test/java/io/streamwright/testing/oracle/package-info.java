@@ -18,7 +18,7 @@
  * </ul>
  *
  * <p>The simulation generates no late records, out-of-order versions, standby tasks, or table rows that change while a
- * stream is joined with them. An instance has one worker, and a crash flushes its stores; tests such as
+ * stream is joined with them. An instance has up to four workers, and a crash flushes its stores; tests such as
  * {@code KilledTaskTest} kill real processes. The model replaces package {@code log.kafka}, which is tested against
  * brokers.
  *
