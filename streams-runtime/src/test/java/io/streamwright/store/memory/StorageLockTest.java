@@ -3,6 +3,7 @@ package io.streamwright.store.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -25,10 +26,13 @@ final class StorageLockTest {
     void reader_excludesAWriter_whoseAttemptLeavesNoStripeLocked() {
         for (int thread = 0; thread < THREADS; thread++) {
             assertThat(onNewThread(() -> {
-                        lock.shared().lock();
-                        boolean isExcluded = !onNewThread(lock::tryLockExclusively);
-                        lock.shared().unlock();
-                        return isExcluded;
+                        Lock shared = lock.shared();
+                        shared.lock();
+                        try {
+                            return !onNewThread(lock::tryLockExclusively);
+                        } finally {
+                            shared.unlock();
+                        }
                     }))
                     .isTrue();
         }
