@@ -95,14 +95,15 @@ enum Workload {
         };
     }
 
-    /** Returns the backlog for a query of Nexmark, or for a workload that is always one. */
+    /** Returns the backlog for a query of Nexmark, or for a workload that is always one. A query must dwarf the work of the JIT compilers. */
     Input backlog() {
         if (this == LARGE_ROWS) {
             return inPod(4);
         }
         int millions = switch (this) {
-            case Q7, Q17, Q19 -> 20;
-            case Q8 -> 12; // 1.5 GB of rows
+            case Q7 -> 50;
+            case Q17, Q19 -> 40;
+            case Q8 -> 16; // 2 GB of rows
             case CDC -> 2;
             default -> 5;
         };
