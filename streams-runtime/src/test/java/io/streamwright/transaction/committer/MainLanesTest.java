@@ -126,14 +126,16 @@ class MainLanesTest {
         transactionsOf(worker -> HEAVY);
         cluster.partition(new TopicPartition("side", 0)).become(NO_LEADER);
         long startMs = time.elapsedMs();
-        IntStream.range(0, WORKERS)
-                .mapToObj(task -> sealed(task, "side", HEAVY))
-                .forEach(TaskWriter::commit);
+        List<CompletableFuture<?>> stalled = IntStream.range(0, WORKERS)
+                .<CompletableFuture<?>>mapToObj(
+                        task -> sealed(task, "side", HEAVY).commit())
+                .toList();
         runUntil(() -> workers.stream().allMatch(Gathering.Attendee::mustWait));
 
         commitAll(IntStream.range(WORKERS, 2 * WORKERS).mapToObj(task -> sealed(task, "out", 1)));
 
         assertThat(time.elapsedMs() - startMs).isLessThan(TRANSACTION_TIMEOUT_MS / 2);
+        assertThat(stalled).noneMatch(CompletableFuture::isDone);
     }
 
     @Test
