@@ -134,7 +134,7 @@ class RecordBufferTest {
         var budget = new BufferBudget(1024 * BUDGET_BYTES, APPEND_TIME, directory);
         assertThat(filled(budget, 5_000).isFull).isFalse();
 
-        for (int chunk = 0; chunk < 10; chunk++) {
+        for (int chunk = 0; chunk < 16; chunk++) {
             budget.appendCost.appended(1_000, APPEND_TIME.toNanos());
         }
 
