@@ -82,7 +82,7 @@ final class DatasetTest {
         void process(Row row) {
             List<Row> matches = others.getOrDefault(ByteBuffer.wrap(row.key), List.of());
             switch (pipeline) {
-                case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> emit(row.key, Payloads.transform(row.value));
+                case PASS_THROUGH, GLOBAL_TABLE, SLOW_CALLS, FAST_CALLS -> emit(row.key, Payloads.transform(row.value));
                 case WORD_COUNT ->
                     Lines.split(new String(row.value, UTF_8)).forEach(word -> add(word.getBytes(UTF_8), 1));
                 case SUM, WIDE_SUM, SCATTERED, LARGE_ROWS -> add(row.key, Longs.fromByteArray(row.value));
