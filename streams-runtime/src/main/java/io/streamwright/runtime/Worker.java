@@ -476,11 +476,12 @@ final class Worker {
         engine.purge().noteExpired(task.expiredOffsets());
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
+        // The metrics go first, so that they are complete for a thread that has awaited the status.
+        scheduled.meter().report(status, reporter.openIterators(), reporter.drops());
         services.board().publish(task.id(), status);
         if (task.isClosed()) {
             services.board().errors().closed(task.id());
         }
-        scheduled.meter().report(status, reporter.openIterators(), reporter.drops());
     }
 
     /** Returns how often a task that does no work is reported. That would otherwise occupy a worker with many tasks. */

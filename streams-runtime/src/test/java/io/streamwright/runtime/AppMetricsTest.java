@@ -17,6 +17,8 @@ import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.Metric;
@@ -31,6 +33,7 @@ final class AppMetricsTest {
     private static final String TASK = "stream-task-metrics";
     private static final String THREAD = "stream-thread-metrics";
     private static final Queue<String> ADDED = new ConcurrentLinkedQueue<>();
+    private static final AtomicReference<Consumer<String>> ON_ADDED = new AtomicReference<>(name -> {});
     private static final AtomicBoolean CLOSED = new AtomicBoolean();
 
     @TempDir
@@ -55,6 +58,30 @@ final class AppMetricsTest {
             }
             assertThat(server.isRegistered(bean)).isFalse();
         }
+    }
+
+    @Test
+    void recordIsDropped_theMetricsHaveItBeforeTheProgressDoes() throws InterruptedException {
+        Queue<Long> droppedMeanwhile = new ConcurrentLinkedQueue<>();
+        try (AppHarness harness = new AppHarness(directory)) {
+            Topology topology = counting(harness);
+            harness.write("in", null, "without a key");
+            try (StreamsApp app =
+                    new StreamsApp(topology, harness.settings("metric.reporters", Listening.class.getName()))) {
+                ON_ADDED.set(name -> {
+                    if (name.equals("operator-drops-total")) {
+                        droppedMeanwhile.add(app.progress().droppedRecords());
+                    }
+                });
+                app.start();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+                assertThat(app.progress().droppedRecords()).isOne();
+            } finally {
+                ON_ADDED.set(name -> {});
+            }
+        }
+        assertThat(droppedMeanwhile).containsExactly(0L);
     }
 
     @Test
@@ -232,6 +259,7 @@ final class AppMetricsTest {
         @Override
         public void metricChange(KafkaMetric metric) {
             ADDED.add(metric.metricName().group() + " " + metric.metricName().name());
+            ON_ADDED.get().accept(metric.metricName().name());
         }
 
         @Override
