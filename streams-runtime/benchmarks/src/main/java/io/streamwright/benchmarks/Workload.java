@@ -101,9 +101,10 @@ enum Workload {
             return inPod(4);
         }
         int millions = switch (this) {
-            case Q7 -> 50;
-            case Q17, Q19 -> 40;
-            case Q8 -> 16; // 2 GB of rows
+            case Q7 -> 70;
+            case Q17 -> 60;
+            case Q19 -> 40;
+            case Q8 -> 20; // 2.5 GB of rows
             case CDC -> 2;
             default -> 5;
         };

@@ -36,6 +36,9 @@ public final class EngineSettings {
 
     private static final String RECORD_CACHE = "statestore.cache.max.bytes";
 
+    /** The fastest of 10, 64 and 256 MiB in a heap of 1 GB. With the largest, up to half of the CPU time goes to garbage collection. */
+    private static final long NEXMARK_CACHE_BYTES = 64L << 20;
+
     private EngineSettings() {}
 
     /** Returns the memory that Streamwright may use for committed state on the heap. */
@@ -104,7 +107,9 @@ public final class EngineSettings {
         if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM || pipeline == Pipeline.SCATTERED) {
             settings.setProperty(RECORD_CACHE, "0"); // keys rarely repeat within a commit interval
         }
-        if (Pipeline.NEXMARK.contains(pipeline) || trial.mode() == Trial.Mode.BACKLOG) {
+        if (Pipeline.NEXMARK.contains(pipeline)) {
+            settings.setProperty(RECORD_CACHE, Long.toString(Math.min(NEXMARK_CACHE_BYTES, stateBudgetBytes(trial))));
+        } else if (trial.mode() == Trial.Mode.BACKLOG) {
             settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
         }
         if (pipeline == Pipeline.SCATTERED || trial.mode().measuresThroughput()) {
