@@ -13,9 +13,9 @@ import java.util.function.Supplier;
  * Divides the workers among the lanes for ordinary commits. Each lane gathers its own workers.
  *
  * <p><b>Rule: workers share a lane while appending their commits takes at most 50 ms, or a tenth of the time since its last bundle.</b>
- * A lane that has gathered more passes workers to unused lanes, and two lanes that together had half of that become one. So a light load has one lane, a heavy
- * load has one for each worker, and each further transaction carries enough records to be worth its markers. A task has one commit at a
- * time, so it keeps its order on any lane.
+ * A lane that has gathered more passes workers to unused lanes, and two lanes that together had half of that become one. So a light
+ * load has one lane, a heavy load has one for each worker, and each further transaction carries enough records to be worth its markers.
+ * A task has one commit at a time, so it keeps its order on any lane.
  *
  * <p>Guarded by the lock of the {@link CommitQueue}.
  */
