@@ -4,6 +4,7 @@ import io.streamwright.errors.ProducerUnusableException;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.loop.Causes;
+import io.streamwright.loop.Pause;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -27,6 +29,9 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
  * abortable once the producer has exhausted its retries.
  */
 final class KafkaFailures {
+    private static final int ALL_BROKERS_ATTEMPTS = 10;
+    private static final long METADATA_WAIT_MS = 100;
+
     private KafkaFailures() {}
 
     /** Unwraps an exception from a future or a producer. */
@@ -117,6 +122,28 @@ final class KafkaFailures {
             return result.get();
         } catch (ExecutionException | InterruptedException failure) {
             throw of(failure);
+        }
+    }
+
+    /**
+     * Sends a request to every broker, and waits for the result. The admin client lists the brokers anew for it, but fails if its own
+     * metadata lacks one of them, as happens while a broker joins or leaves. It then updates that, so the request is repeated.
+     *
+     * @throws DisconnectException if the two lists keep differing
+     */
+    static <T> T awaitAllBrokers(Supplier<? extends Future<T>> request) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return await(request.get());
+            } catch (IllegalArgumentException failure) {
+                if (!String.valueOf(failure.getMessage()).startsWith("Unexpected key set")) {
+                    throw failure;
+                }
+                if (attempt == ALL_BROKERS_ATTEMPTS) {
+                    throw new DisconnectException("a broker is joining or leaving the cluster; try again", failure);
+                }
+                Pause.forMs(METADATA_WAIT_MS);
+            }
         }
     }
 

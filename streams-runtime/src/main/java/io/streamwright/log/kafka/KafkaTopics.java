@@ -731,7 +731,9 @@ record KafkaTopics(
     @Override
     public List<TransactionListing> transactions() {
         contact.ensure();
-        List<String> ids = await(admin.listTransactions().all()).stream()
+        List<String> ids = KafkaFailures.awaitAllBrokers(
+                        () -> admin.listTransactions().all())
+                .stream()
                 .map(listed -> listed.transactionalId())
                 .distinct()
                 .sorted()

@@ -67,12 +67,12 @@ record MarkerRepair(Admin admin, int timeoutMs) {
         }
         Map<Long, Open> found = new HashMap<>(
                 Maps.transformValues(before, open -> new Open("producer " + open.producerId(), open, State.UNLISTED)));
-        List<String> ids =
-                await(admin.listTransactions(new ListTransactionsOptions().filterProducerIds(before.keySet()))
+        List<String> ids = KafkaFailures.awaitAllBrokers(
+                        () -> admin.listTransactions(new ListTransactionsOptions().filterProducerIds(before.keySet()))
                                 .all())
-                        .stream()
-                        .map(listed -> listed.transactionalId())
-                        .toList();
+                .stream()
+                .map(listed -> listed.transactionalId())
+                .toList();
         await(admin.describeTransactions(ids).all())
                 .forEach((id, last) -> found.computeIfPresent(
                         last.producerId(),

@@ -99,8 +99,9 @@ final class VersionedCalls {
      * for each id of another user.
      */
     static Collection<TransactionListing> transactions(Admin admin, String pattern, int timeoutMs) {
-        Function<ListTransactionsOptions, Collection<TransactionListing>> list = options -> KafkaFailures.await(
-                admin.listTransactions(options.timeoutMs(timeoutMs)).all());
+        Function<ListTransactionsOptions, Collection<TransactionListing>> list =
+                options -> KafkaFailures.awaitAllBrokers(() ->
+                        admin.listTransactions(options.timeoutMs(timeoutMs)).all());
         Optional<Collection<TransactionListing>> filtered = HAS_ID_PATTERN
                 ? KafkaFailures.unlessRefused(
                         () -> list.apply(new ListTransactionsOptions().filterOnTransactionalIdPattern(pattern)))
