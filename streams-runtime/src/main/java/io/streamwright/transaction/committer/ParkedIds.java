@@ -62,6 +62,11 @@ final class ParkedIds implements SteppedLoop {
     private int nextNumber = CommitterSettings.SHARED_IDS;
     private long reportDueMs = NEVER;
 
+    /** The ids under which an earlier run may still have an open transaction. */
+    private final Set<String> unfenced = new HashSet<>();
+
+    private long earlierRunTimesOutMs;
+
     // Volatile: set by the first committer.
     private volatile boolean hasEndedEarlierRun;
 
@@ -94,17 +99,45 @@ final class ParkedIds implements SteppedLoop {
     private void endEarlierRun() {
         List<String> all = shared.settings().sharedIds(instance);
         settleOrPark(all);
-        try {
-            // Settling ends nothing on a log that describes no transactions.
-            shared.support()
-                    .fence(
-                            notParked(all.subList(OPENED_AT_START, all.size())),
-                            shared.settings().transactionTimeout());
-        } catch (RuntimeException e) {
-            LOG.warn("transactions of an earlier run may stay open until their timeout: {}", e.toString());
+        // Settling ends nothing on a log that describes no transactions.
+        synchronized (this) {
+            unfenced.addAll(notParked(all.subList(OPENED_AT_START, all.size())));
+            earlierRunTimesOutMs =
+                    shared.nowMs() + shared.settings().transactionTimeout().toMillis();
         }
+        boolean isFenced = fenceEarlierRun();
         hasEndedEarlierRun = true;
+        if (!isFenced) {
+            wake.run();
+        }
         queue.wakeAllCommitters();
+    }
+
+    /** Returns whether nothing is left to fence. A committer that opens one of these ids during the call may have to open it again. */
+    private boolean fenceEarlierRun() {
+        Set<String> left;
+        synchronized (this) {
+            if (shared.nowMs() >= earlierRunTimesOutMs) {
+                unfenced.clear();
+            }
+            left = notParked(unfenced);
+        }
+        try {
+            if (!left.isEmpty()) {
+                shared.support().fence(left, shared.settings().transactionTimeout());
+            }
+        } catch (RuntimeException e) {
+            if (hasEndedEarlierRun) {
+                LOG.debug("transactions of an earlier run still cannot be ended", e);
+            } else {
+                LOG.warn("transactions of an earlier run cannot be ended yet: {}", e.toString());
+            }
+            return false;
+        }
+        synchronized (this) {
+            unfenced.clear();
+        }
+        return true;
     }
 
     /** Returns the id that a committer takes in place of its current one, or that one; empty if all are parked or taken. */
@@ -114,6 +147,7 @@ final class ParkedIds implements SteppedLoop {
         usable.ifPresent(id -> {
             taken.remove(current);
             taken.add(id);
+            unfenced.remove(id);
         });
         return usable;
     }
@@ -155,10 +189,11 @@ final class ParkedIds implements SteppedLoop {
 
     @Override
     public long step(long nowMs) {
+        boolean isFenced = !hasEndedEarlierRun || fenceEarlierRun();
         Set<String> checked = snapshot().keySet();
         if (checked.isEmpty()) {
             reportDueMs = NEVER;
-            return NEVER;
+            return isFenced ? NEVER : shared.nowMs() + CHECK_INTERVAL_MS;
         }
         try {
             update(checked, shared.settle(checked, like));

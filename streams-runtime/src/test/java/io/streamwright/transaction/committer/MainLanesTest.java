@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -36,12 +37,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Eight workers on a simulated cluster, where appending a record takes a millisecond. Task n belongs to worker n modulo eight. */
 class MainLanesTest {
@@ -174,9 +175,11 @@ class MainLanesTest {
         assertThat(side.recordCount()).isEqualTo(180);
     }
 
-    @ParameterizedTest(name = "describesTransactions={0}")
-    @ValueSource(booleans = {true, false})
-    void crashLeftATransactionUnderEveryId_aRestartWithOneWorkerEndsThem(boolean describesTransactions) {
+    @ParameterizedTest(name = "describesTransactions={0}, failedFences={1}")
+    @CsvSource({"true, 0", "false, 0", "false, 2"})
+    void crashLeftATransactionUnderEveryId_aRestartWithOneWorkerEndsThem(
+            boolean describesTransactions, int failedFences) {
+        var fences = new AtomicInteger();
         var output = new TopicPartition("out", 0);
         for (int number = 0; number < CommitterSettings.SHARED_IDS; number++) {
             Duration timeout = Duration.ofMinutes(1);
@@ -192,11 +195,12 @@ class MainLanesTest {
                 "instance",
                 directory,
                 member -> member,
-                support -> Proxies.around(
-                        GroupCommitSupport.class,
-                        support,
-                        (method, arguments, call) ->
-                                describesTransactions || !method.equals("settle") ? call.get() : Map.of()),
+                support -> Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
+                    if (method.equals("fence") && fences.incrementAndGet() <= failedFences) {
+                        throw new TimeoutException("no response");
+                    }
+                    return describesTransactions || !method.equals("settle") ? call.get() : Map.of();
+                }),
                 topics -> topics);
         runUntil(() -> !cluster.hasOpenTransactions());
 
