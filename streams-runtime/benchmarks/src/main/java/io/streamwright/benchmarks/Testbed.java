@@ -111,6 +111,7 @@ final class Testbed implements AutoCloseable {
             }
             if (engine == Engine.PLAIN_CLIENTS) {
                 create.accept(trial.plainRepartitionTopic());
+                create.accept(trial.plainChangelogTopic());
             }
             if (!loadedTopics.containsValue(topic)) {
                 create.accept(topic);

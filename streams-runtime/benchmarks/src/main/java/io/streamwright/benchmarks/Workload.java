@@ -132,8 +132,8 @@ enum Workload {
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
-                    case Q7, Q17 -> Set.of(Engine.KS_TUNED, Engine.PLAIN_CLIENTS);
-                    case Q5, Q8, Q11, Q19, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> Set.of(Engine.KS_TUNED);
+                    case Q7, Q8, Q17 -> Set.of(Engine.KS_TUNED, Engine.PLAIN_CLIENTS);
+                    case Q5, Q11, Q19, LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> Set.of(Engine.KS_TUNED);
                     case SCATTERED -> Set.of(Engine.KS_SAME_MEMORY);
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
@@ -175,7 +175,7 @@ enum Workload {
 
     boolean supportsBacklog(Engine engine) {
         return engine == Engine.PLAIN_CLIENTS
-                ? this == Q7 || this == Q17
+                ? this == Q7 || this == Q8 || this == Q17
                 : supports(engine) && BacklogRun.supports(engine);
     }
 

@@ -17,7 +17,7 @@ public record AuctionEvent(byte kind, long number, long auction, long person, lo
     public static final byte AUCTION = 1;
     public static final byte BID = 2;
 
-    static final int BYTES = 100;
+    public static final int BYTES = 100;
     static final int TEXT_BYTES = BYTES - 1 - 4 * Long.BYTES;
 
     public static AuctionEvent read(byte[] bytes) {

@@ -64,9 +64,9 @@ final class PlainClients {
         settings.put("auto.offset.reset", "earliest");
         settings.putAll(EngineSettings.TUNED_SOCKETS);
         settings.putAll(trial.settings());
-        Program program = program(trial);
 
-        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        try (Program program = program(trial);
+                var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             Consumer<ProducerRecord<byte[], byte[]>> send = record -> {
                 var unused = producer.send(record); // a failed send fails the commit
@@ -102,6 +102,7 @@ final class PlainClients {
                         record.key(),
                         Payloads.transform(record.value())));
             case Q7 -> new PlainQuery<>(PlainQuery.HIGHEST_BID, trial);
+            case Q8 -> new PlainJoin(trial);
             case Q17 -> new PlainQuery<>(PlainQuery.STATISTICS, trial);
             default ->
                 throw new IllegalArgumentException(
@@ -110,9 +111,12 @@ final class PlainClients {
     }
 
     /** The computation inside the loop. */
-    interface Program {
+    interface Program extends AutoCloseable {
         void process(ConsumerRecord<byte[], byte[]> record, Consumer<ProducerRecord<byte[], byte[]>> send);
 
         default void beforeCommit(Consumer<ProducerRecord<byte[], byte[]>> send) {}
+
+        @Override
+        default void close() {}
     }
 }

@@ -51,6 +51,10 @@ public record Trial(
         return id + "-repartition";
     }
 
+    public String plainChangelogTopic() {
+        return id + "-changelog";
+    }
+
     public String outputTopic() {
         return id + "-output";
     }
