@@ -1,61 +1,95 @@
 package io.streamwright.store;
 
-import static java.util.Objects.requireNonNull;
-
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.StoreUpdate;
-import io.streamwright.store.memory.KeyOrder;
-import io.streamwright.topology.Prefetch;
+import io.streamwright.store.memory.EntryArena;
+import io.streamwright.store.memory.HashSlots;
+import io.streamwright.store.memory.ScanIndex;
 import io.streamwright.topology.UndoLog;
-import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers one transaction's writes to one store, keeping the last write of each key.
+ * Buffers one transaction's writes to one store, keeping the last write of each key. They outlive several garbage collections, so they are
+ * copied into pooled chunks.
  *
- * <p>Confined to the task's thread.
+ * <p><b>Rule: bytes are overwritten or recycled only if no iterator and no query can read them.</b> Otherwise a new value goes elsewhere,
+ * and the chunks are left to the collector.
+ *
+ * <p>Confined to the task's thread, except for {@link SealedWrites}.
  */
 public final class Overlay implements StoreUpdate.Changes {
-    /** Estimated heap overhead of an entry, excluding key and value. */
+    /** The heap that a write takes beside its key and value: here, and as a table's cached update. */
     private static final int BYTES_PER_WRITE = 160;
 
-    private final WriteOrderTable<Write> writes;
+    private final PackedWrites writes;
+    private final EntryArena arena;
+    private final HashSlots slots;
 
-    /**
-     * The index of the buffered writes in key order; null until the first range scan, and maintained from then on. It
-     * lacks the deletions that were {@linkplain #hideDeletion hidden}.
-     */
-    private @Nullable KeyOrder order;
-    /**
-     * The keys of the writes by id, once {@code order} exists. A search reads them here with fewer CPU cache misses than
-     * through the writes.
-     */
-    private final List<byte[]> orderedKeys = new ArrayList<>();
+    /** It lacks the deletions that were {@linkplain #hideDeletion hidden}. */
+    private final ScanIndex scans;
 
-    private long bytes;
+    private final BooleanSupplier hasOpenIterators;
+
+    /** By id, for the few writes that have any. */
+    private final Map<Integer, Header[]> headersOfDeletions = new HashMap<>();
+
+    private int lastSerial;
+    private int hidden;
     private boolean frozen;
 
-    Overlay() {
-        this(0);
+    /** Whether a slice was taken since the store last had no open iterator. */
+    private boolean isSliced;
+
+    // Volatile: set by queries.
+    private volatile boolean isQueried;
+
+    /**
+     * Creates an empty overlay.
+     *
+     * @param hasOpenIterators whether any iterator of the store is open
+     */
+    Overlay(BooleanSupplier hasOpenIterators) {
+        this(hasOpenIterators, 0, 0);
     }
 
-    Overlay(int expectedKeys) {
-        writes = new WriteOrderTable<>(expectedKeys);
+    private Overlay(BooleanSupplier hasOpenIterators, int expectedKeys, long expectedBytes) {
+        this.hasOpenIterators = hasOpenIterators;
+        writes = new PackedWrites(expectedBytes);
+        arena = writes.arena;
+        slots = new HashSlots(expectedKeys);
+        scans = new ScanIndex(arena, id -> !writes.isHidden(id));
+    }
+
+    /** Returns an empty overlay that expects as many writes. */
+    Overlay next() {
+        return new Overlay(hasOpenIterators, size(), writes.bytes());
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
     @Nullable
-    Write find(Bytes key) {
-        return isEmpty() ? null : writes.find(key.get(), KeyBytes.hash(key.get()));
+    Change find(Bytes key) {
+        int id = idOf(key.get());
+        return id == EntryArena.NONE ? null : writes.change(id, key);
+    }
+
+    private int idOf(byte[] key) {
+        return isEmpty() ? EntryArena.NONE : slots.get(slots.slotOf(arena, key, KeyBytes.hash(key)));
     }
 
     /**
@@ -65,10 +99,10 @@ public final class Overlay implements StoreUpdate.Changes {
      * @param hashes one for each key
      */
     List<byte[]> prefetch(List<byte[]> keys, int[] hashes) {
-        boolean[] written = writes.prefetch(hashes);
+        int[] ids = slots.prefetch(arena, hashes);
         List<byte[]> others = new ArrayList<>(keys.size());
-        for (int index = 0; index < written.length; index++) {
-            if (!written[index]) {
+        for (int index = 0; index < ids.length; index++) {
+            if (ids[index] == EntryArena.NONE) {
                 others.add(keys.get(index));
             }
         }
@@ -83,84 +117,104 @@ public final class Overlay implements StoreUpdate.Changes {
      */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
-        Write write = writes.find(key.get(), hash);
-        if (write == null) {
-            write = new Write(key.get());
-            writes.add(write, hash);
-            if (order != null) {
-                addTo(order, write);
-            }
-            bytes += key.get().length + BYTES_PER_WRITE;
+        int slot = slots.slotOf(arena, key.get(), hash);
+        int id = slots.get(slot);
+        if (id == EntryArena.NONE) {
+            id = writes.add(key.get(), value);
+            slots.set(slot, hash, id);
+            scans.added(key.get(), id);
         } else {
-            writes.written(write);
-            setHidden(write, false);
+            writes.setValue(id, value, !isRead());
+            setHidden(id, false);
         }
-        set(write, value, timestamp, headersOfDeletion);
+        lastSerial += lastSerial < Integer.MAX_VALUE ? 1 : 0; // later writes keep the order of their first ones
+        writes.setOrigin(id, timestamp, lastSerial);
+        setHeaders(id, value == null ? headersOfDeletion : LogRecord.NO_HEADERS);
     }
 
-    private void set(Write write, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
-        bytes += length(value) - length(write.value);
-        write.value = value;
-        write.timestamp = timestamp;
-        write.headersOfDeletion = headersOfDeletion;
+    private boolean isRead() {
+        isSliced = isSliced && hasOpenIterators.getAsBoolean();
+        return isSliced;
+    }
+
+    private void setHeaders(int id, Header[] headers) {
+        if (headers.length > 0) {
+            headersOfDeletions.put(id, headers);
+        } else if (!headersOfDeletions.isEmpty()) {
+            headersOfDeletions.remove(id);
+        }
+    }
+
+    private Header[] headersOf(int id) {
+        return headersOfDeletions.isEmpty()
+                ? LogRecord.NO_HEADERS
+                : headersOfDeletions.getOrDefault(id, LogRecord.NO_HEADERS);
     }
 
     /** Lets a recording log undo the {@link #put} of a key that follows, and its {@link #hideDeletion}. */
     void prepareUndo(Bytes key, UndoLog undo) {
-        int hash = KeyBytes.hash(key.get());
-        Write present = writes.find(key.get(), hash);
-        writes.prepareUndo(present, hash, undo);
-        undo.add(present == null ? this::forgetLastAdded : undoOfOverwriting(present));
-    }
-
-    private void forgetLastAdded() {
-        Write added = writes.get(writes.size() - 1);
-        bytes -= added.key().length + BYTES_PER_WRITE + length(added.value);
-        if (order != null) {
-            setHidden(added, true);
-            orderedKeys.remove(added.id());
+        int id = idOf(key.get());
+        if (id == EntryArena.NONE) {
+            byte[] added = key.get().clone();
+            undo.add(() -> forget(added));
+        } else {
+            undo.add(undoOfOverwriting(id));
         }
     }
 
-    private Runnable undoOfOverwriting(Write write) {
-        byte[] value = write.value;
-        long timestamp = write.timestamp;
-        Header[] headers = write.headersOfDeletion;
-        boolean wasHidden = write.isHidden;
+    private void forget(byte[] key) {
+        int slot = slots.slotOf(arena, key, KeyBytes.hash(key));
+        int id = slots.get(slot);
+        setHidden(id, true);
+        hidden--;
+        setHeaders(id, LogRecord.NO_HEADERS);
+        arena.state(id, EntryArena.REPLACED);
+        slots.remove(slot);
+    }
+
+    private Runnable undoOfOverwriting(int id) {
+        byte[] value = writes.value(id);
+        long timestamp = writes.timestamp(id);
+        int serial = writes.serial(id);
+        Header[] headers = headersOf(id);
+        boolean wasHidden = writes.isHidden(id);
         return () -> {
-            set(write, value, timestamp, headers);
-            setHidden(write, wasHidden);
+            writes.setValue(id, value, !isRead());
+            writes.setOrigin(id, timestamp, serial);
+            setHeaders(id, headers);
+            setHidden(id, wasHidden);
         };
     }
 
-    private void setHidden(Write write, boolean isHidden) {
-        if (write.isHidden == isHidden) {
+    private void setHidden(int id, boolean isHidden) {
+        if (writes.isHidden(id) == isHidden) {
             return;
         }
-        write.isHidden = isHidden;
+        writes.setHidden(id, isHidden);
+        hidden += isHidden ? 1 : -1;
         if (isHidden) {
-            order().remove(write.key());
+            scans.hidden(arena.key(id));
         } else {
-            order().insert(write.key(), write.id());
+            scans.shown(arena.key(id), id);
         }
     }
 
     /** Returns whether range scans have begun, and visit a write of this key. */
     boolean scansVisit(Bytes key) {
-        Write write = order == null ? null : find(key);
-        return write != null && !write.isHidden;
+        int id = scans.isUsed() ? idOf(key.get()) : EntryArena.NONE;
+        return id != EntryArena.NONE && !writes.isHidden(id);
     }
 
     /**
-     * Keeps range scans from visiting a deletion of a key that only this transaction had written. Otherwise a row that
+     * Keeps range scans and the commit from visiting a deletion of a key that only this transaction had written. Otherwise a row that
      * moves to a new key with each record, as a session does, would leave a trail that every search has to pass.
      */
     void hideDeletion(Bytes key) {
-        setHidden(requireNonNull(find(key)), true);
+        setHidden(idOf(key.get()), true);
     }
 
-    private static int length(byte @Nullable [] value) {
-        return value == null ? 0 : value.length;
+    boolean hasHiddenDeletions() {
+        return hidden > 0;
     }
 
     /** Marks the writes as sent to the changelog. The store then rejects further writes, which would not be logged. */
@@ -173,42 +227,97 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     boolean isEmpty() {
-        return writes.size() == 0;
+        return size() == 0;
     }
 
     int size() {
-        return writes.size();
+        return slots.size();
     }
 
     /** Returns the estimated heap usage. */
     long bytes() {
-        return bytes;
+        return writes.bytes() + (long) size() * BYTES_PER_WRITE;
     }
 
-    /** Returns the latest write; null if there is none. */
-    @Nullable
-    Write latest() {
-        return writes.latest();
+    /** Returns the key of the latest write; null if there is none. */
+    byte @Nullable [] latestKey() {
+        return isEmpty() ? null : arena.key((int) serialsAndIds().max().orElseThrow());
     }
 
     /** Visits the last write of each key, oldest first. */
     void forEachWrite(Consumer<? super Write> action) {
-        writes.forEach(action);
+        long[] ordered = serialsAndIds().toArray();
+        Arrays.sort(ordered);
+        for (long serialAndId : ordered) {
+            action.accept(write((int) serialAndId));
+        }
     }
 
     boolean anyWrite(Predicate<? super Write> matches) {
-        return writes.anyMatch(matches);
+        return ids().anyMatch(id -> matches.test(write(id)));
+    }
+
+    private LongStream serialsAndIds() {
+        return ids().mapToLong(id -> ((long) writes.serial(id) << Integer.SIZE) | Integer.toUnsignedLong(id));
+    }
+
+    private IntStream ids() {
+        IntStream.Builder ids = IntStream.builder();
+        arena.forEach(ids);
+        return ids.build();
+    }
+
+    private Write write(int id) {
+        return new Write(arena.key(id), writes.value(id), writes.timestamp(id), headersOf(id), writes.isHidden(id));
+    }
+
+    /** Visits the last write of each key, in the order of their first ones. */
+    void forEachChange(Consumer<Change> action) {
+        arena.forEach(id -> action.accept(change(id)));
+    }
+
+    private Change change(int id) {
+        return writes.change(id, Bytes.wrap(arena.key(id)));
+    }
+
+    /** Passes on the writes that change the store. */
+    @Override
+    public void forEach(StoreUpdate.Receiver receiver) {
+        forEachOutside(List.of(), receiver);
+    }
+
+    private void forEachOutside(List<KeyRange> ranges, StoreUpdate.Receiver receiver) {
+        arena.forEach(id -> {
+            if (!writes.isHidden(id) && !arena.isIn(id, ranges)) {
+                receiver.accept(Bytes.wrap(arena.key(id)), writes.value(id));
+            }
+        });
     }
 
     @Override
-    public void forEach(StoreUpdate.Receiver receiver) {
-        writes.forEach(write -> receiver.accept(Bytes.wrap(write.key()), write.value));
+    public boolean isComputed() {
+        return false;
     }
 
-    /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. */
+    /** Returns the changes without those in a range. */
+    StoreUpdate.Changes outside(KeyRange range) {
+        return new StoreUpdate.Changes() {
+            @Override
+            public void forEach(StoreUpdate.Receiver receiver) {
+                forEachOutside(List.of(range), receiver);
+            }
+
+            @Override
+            public boolean isComputed() {
+                return false;
+            }
+        };
+    }
+
+    /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. Read it before the next write. */
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
-        List<Change> first = slice(range, forward, 1);
+        List<Change> first = slice(range, null, forward, 1);
         return first.isEmpty() ? null : first.get(0);
     }
 
@@ -217,71 +326,64 @@ public final class Overlay implements StoreUpdate.Changes {
         return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
 
-    /** Returns a copy of the writes in a range, in iteration order. Linear in the size of the range. */
+    /** Returns the writes in a range, in iteration order. They stay as they are while an iterator is open. Linear in their number. */
     List<Change> slice(KeyRange range, boolean forward) {
-        return slice(range, forward, Integer.MAX_VALUE);
+        return slice(range, null, forward);
     }
 
-    private List<Change> slice(KeyRange range, boolean forward, int maxChanges) {
+    /** Like {@link #slice(KeyRange, boolean)}, but may leave out all but some windows. */
+    List<Change> slice(KeyRange range, @Nullable KeyWindows windows, boolean forward) {
+        List<Change> changes = slice(range, windows, forward, Integer.MAX_VALUE);
+        isSliced |= !changes.isEmpty();
+        return changes;
+    }
+
+    private List<Change> slice(KeyRange range, @Nullable KeyWindows windows, boolean forward, int maxChanges) {
         List<Change> changes = new ArrayList<>();
         if (!isEmpty()) {
-            order().scan(range, forward, id -> {
-                Write write = writes.get(id);
-                changes.add(new Change(Bytes.wrap(write.key()), write.value));
-                return changes.size() < maxChanges;
-            });
+            scans.scan(range, windows, forward, id -> changes.add(change(id)) && changes.size() < maxChanges);
         }
         return changes;
     }
 
-    private KeyOrder order() {
-        if (order == null) {
-            KeyOrder built = new KeyOrder(orderedKeys::get);
-            for (int id = 0; id < writes.size(); id++) {
-                addTo(built, writes.get(id));
-            }
-            order = built;
-        }
-        return order;
+    /** Lets a query read the frozen writes for as long as it likes. Must happen before {@link #recycle}. */
+    void keepForQuery() {
+        isQueried = true;
     }
 
-    private void addTo(KeyOrder index, Write write) {
-        orderedKeys.add(write.key());
-        index.insert(write.key(), write.id());
+    /** Gives the memory to later transactions. Only {@link #bytes} may be called afterwards. */
+    void recycle() {
+        scans.forget();
+        if (!isQueried && !isRead()) {
+            slots.recycle();
+            arena.recycle();
+        }
     }
 
-    /** A serialized key and its new value, which is null for a deletion. */
-    public record Change(Bytes key, byte @Nullable [] value) {}
-
-    /** A transaction's last write of one key. Only the enclosing {@code Overlay} modifies it. */
-    public static final class Write extends WriteOrderTable.Entry {
-        private byte @Nullable [] value;
-        private long timestamp;
-        private Header[] headersOfDeletion = LogRecord.NO_HEADERS;
-        private boolean isHidden;
-
-        private Write(byte[] key) {
-            super(key);
+    /**
+     * A serialized key and its new value.
+     *
+     * @param bytes the array that has the value; null for a deletion
+     */
+    public record Change(Bytes key, byte @Nullable [] bytes, int start, int length) {
+        Change(Bytes key, byte[] value) {
+            this(key, value, 0, value.length);
         }
 
-        /** Returns the serialized value; null if the key was deleted. */
+        /** Returns a copy of the value; null for a deletion. */
         public byte @Nullable [] value() {
-            return value;
-        }
-
-        /** Returns the timestamp of the record whose processing caused the write. */
-        public long timestamp() {
-            return timestamp;
-        }
-
-        /** Returns the headers for the changelog tombstone, if this is a deletion. */
-        public Header[] headersOfDeletion() {
-            return headersOfDeletion;
-        }
-
-        @Override
-        protected int prefetchForLookUp() {
-            return Prefetch.array(key()) + Prefetch.array(value);
+            return bytes == null ? null : Arrays.copyOfRange(bytes, start, start + length);
         }
     }
+
+    /**
+     * A copy of a transaction's last write of one key.
+     *
+     * @param value null if the key was deleted
+     * @param timestamp that of the record whose processing caused the write
+     * @param headersOfDeletion the headers for the changelog tombstone, if this is a deletion
+     * @param undoesInsert whether it is known to delete a key that only this transaction had written
+     */
+    public record Write(
+            byte[] key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion, boolean undoesInsert) {}
 }

@@ -20,16 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class SealedWrites implements CommitInFlight.Writes {
     private final Overlay overlay;
-    private final Supplier<NavigableMap<Bytes, Overlay.Write>> sorted = Suppliers.memoize(this::sort);
+    private final Supplier<NavigableMap<Bytes, Change>> sorted = Suppliers.memoize(this::sort);
 
     SealedWrites(Overlay overlay) {
         this.overlay = overlay;
     }
 
-    private NavigableMap<Bytes, Overlay.Write> sort() {
-        NavigableMap<Bytes, Overlay.Write> byKey = new TreeMap<>();
-        overlay.forEachWrite(write -> byKey.put(Bytes.wrap(write.key()), write));
+    private NavigableMap<Bytes, Change> sort() {
+        NavigableMap<Bytes, Change> byKey = new TreeMap<>();
+        overlay.forEachChange(write -> byKey.put(write.key(), write));
         return byKey;
+    }
+
+    @Override
+    public void keep() {
+        overlay.keepForQuery();
     }
 
     @Override
@@ -49,11 +54,6 @@ final class SealedWrites implements CommitInFlight.Writes {
         return new After(committed);
     }
 
-    private static byte @Nullable [] valueOf(Overlay.Write write) {
-        byte[] value = write.value();
-        return value == null ? null : value.clone();
-    }
-
     private final class After implements CommittedSnapshot {
         private final CommittedSnapshot before;
 
@@ -63,16 +63,20 @@ final class SealedWrites implements CommitInFlight.Writes {
 
         @Override
         public byte @Nullable [] get(Bytes key) {
-            Overlay.Write write = overlay.find(key);
-            return write == null ? before.get(key) : valueOf(write);
+            Change write = overlay.find(key);
+            return write == null ? before.get(key) : write.value();
         }
 
         @Override
         public BytesIterator iterate(KeyRange range, boolean forward) {
-            NavigableMap<Bytes, Overlay.Write> inRange = range.of(sorted.get());
+            NavigableMap<Bytes, Change> inRange = range.of(sorted.get());
             List<Change> changes = (forward ? inRange : inRange.descendingMap())
                     .values().stream()
-                            .map(write -> new Change(Bytes.wrap(write.key().clone()), valueOf(write)))
+                            .map(write -> new Change(
+                                    Bytes.wrap(write.key().get().clone()),
+                                    write.bytes(),
+                                    write.start(),
+                                    write.length()))
                             .toList();
             return new MergedIterator(changes, before.iterate(range, forward), forward, closed -> {});
         }
@@ -81,7 +85,7 @@ final class SealedWrites implements CommitInFlight.Writes {
         public long approximateEntries() {
             long added = sorted.get().entrySet().stream()
                     .mapToLong(write ->
-                            (write.getValue().value() == null ? 0 : 1) - (before.get(write.getKey()) == null ? 0 : 1))
+                            (write.getValue().bytes() == null ? 0 : 1) - (before.get(write.getKey()) == null ? 0 : 1))
                     .sum();
             return Math.max(0, before.approximateEntries() + added);
         }

@@ -23,6 +23,7 @@ import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.Unread;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -354,9 +355,9 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
         @Override
         public Function<Overlay.Write, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
-            Overlay.Write latest = bytes.open().latest();
+            byte[] latest = bytes.open().latestKey();
             long timeMs = BufferSummary.of(bytes.get(BufferSummary.KEY)).streamTimeMs();
-            return write -> BufferFormat.headers(write.value(), write == latest, timeMs);
+            return write -> BufferFormat.headers(write.value(), Arrays.equals(write.key(), latest), timeMs);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -46,7 +48,7 @@ public class TransactionalStore implements StoreBytes {
     private final OpenIterators iterators;
 
     private final StoreMeter meter = StoreMeter.create();
-    private Overlay open = new Overlay();
+    private Overlay open;
     /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
 
@@ -90,6 +92,11 @@ public class TransactionalStore implements StoreBytes {
 
         this.current = current;
         this.undo = current.undoLog();
+        this.open = new Overlay(this::hasOpenIterators);
+    }
+
+    private boolean hasOpenIterators() {
+        return iterators.count() > 0;
     }
 
     @Override
@@ -99,7 +106,7 @@ public class TransactionalStore implements StoreBytes {
         if (prefetcher != null) {
             prefetcher.read(key);
         }
-        Overlay.Write write = open.find(key);
+        Change write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
     }
 
@@ -116,7 +123,7 @@ public class TransactionalStore implements StoreBytes {
 
     /** Returns the value that a key had when the open transaction began. */
     byte @Nullable [] valueBeforeOpen(Bytes key) {
-        Overlay.Write write = committing == null ? null : committing.find(key);
+        Change write = committing == null ? null : committing.find(key);
         if (write != null) {
             return write.value();
         }
@@ -235,27 +242,30 @@ public class TransactionalStore implements StoreBytes {
     /** Opens a snapshot iterator, which later writes and commits do not affect. */
     @Override
     public MergedIterator iterate(KeyRange range, boolean forward) {
-        return iterateSince(Long.MIN_VALUE, range, forward);
+        return iterateSince(Long.MIN_VALUE, null, range, forward);
     }
 
-    /** Like {@link #iterate}, but may leave out windows before a time. */
-    MergedIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
+    /** Like {@link #iterate}, but may leave out windows before a time, and all but the given ones of one key. */
+    MergedIterator iterateSince(long fromMs, @Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
         List<Change> changes = List.of();
         if (!range.isEmpty()) {
-            List<Change> older = committing == null ? List.of() : committing.slice(range, forward);
-            changes = MergedIterator.merge(older, open.slice(range, forward), forward);
+            List<Change> older = committing == null ? List.of() : committing.slice(range, windows, forward);
+            changes = MergedIterator.merge(older, open.slice(range, windows, forward), forward);
         }
-        return track(changes, committed.iterateSince(fromMs, range, forward), forward);
+        BytesIterator base = windows == null
+                ? committed.iterateSince(fromMs, range, forward)
+                : committed.iterateWindows(windows, range, forward);
+        return track(changes, base, forward);
     }
 
     /**
      * Iterates over only the open transaction's writes in a range. The caller must know that no earlier transaction
      * wrote an entry that it needs.
      */
-    MergedIterator iterateOpen(KeyRange range, boolean forward) {
+    MergedIterator iterateOpen(@Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
-        return track(open.slice(range, forward), CopiedEntries.none(), forward);
+        return track(open.slice(range, windows, forward), CopiedEntries.none(), forward);
     }
 
     /**
@@ -321,7 +331,7 @@ public class TransactionalStore implements StoreBytes {
         List<Change> older = committing == null ? List.of() : committing.slice(KeyRange.ALL, true);
         for (Change change : MergedIterator.merge(older, open.slice(KeyRange.ALL, true), true)) {
             boolean before = committedValue(change.key()) != null;
-            boolean now = change.value() != null;
+            boolean now = change.bytes() != null;
             entries += (now ? 1 : 0) - (before ? 1 : 0);
         }
         return Math.max(0, entries);
@@ -393,7 +403,7 @@ public class TransactionalStore implements StoreBytes {
     public Overlay takeWrites() {
         oftenKey = null;
         Overlay written = open;
-        open = new Overlay();
+        open = new Overlay(this::hasOpenIterators);
         return written;
     }
 
@@ -404,7 +414,7 @@ public class TransactionalStore implements StoreBytes {
     void seal() {
         generation++;
         committing = open;
-        open = new Overlay(open.size());
+        open = open.next();
     }
 
     /** Preserves the snapshots of open iterators. Called before the committed entries change. */
@@ -416,8 +426,11 @@ public class TransactionalStore implements StoreBytes {
 
     /** Forgets the committing transaction after its changes have become the committed entries. */
     void afterCommit() {
-
+        Overlay applied = committing;
         committing = null;
+        if (applied != null) {
+            applied.recycle();
+        }
     }
 
     /** Called after a restore has changed the committed entries. */
@@ -435,18 +448,19 @@ public class TransactionalStore implements StoreBytes {
         Follower derived = follower;
         if (derived != null && !closed) {
             Overlay older = committing;
-            open.forEach((key, value) -> derived.rolledBack(key, committedValue(key)));
+            Consumer<Change> rollBack = write -> derived.rolledBack(write.key(), committedValue(write.key()));
+            open.forEachChange(rollBack);
             if (older != null) {
-                older.forEach((key, value) -> {
-                    if (open.find(key) == null) {
-                        derived.rolledBack(key, committedValue(key));
+                older.forEachChange(write -> {
+                    if (open.find(write.key()) == null) {
+                        rollBack.accept(write);
                     }
                 });
             }
         }
         generation++;
         oftenKey = null;
-        open = new Overlay();
+        open = new Overlay(this::hasOpenIterators);
         committing = null;
     }
 

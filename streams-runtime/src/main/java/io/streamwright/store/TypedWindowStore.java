@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import com.google.common.math.LongMath;
 import io.streamwright.Strictness;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
@@ -18,6 +19,7 @@ import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;
+import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,14 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
             change(new Windowed<>(key, window), row, value == null ? -1 : shape.timestamp(value));
         }
         binding.putDone(start);
+    }
+
+    /** A join retains duplicates, and looks up one window size for each record. */
+    @Override
+    long keySpanMs() {
+        return supplier.retainDuplicates() && layout().order() != WindowLayout.Order.BY_TIME
+                ? LongMath.saturatedAdd(Math.max(0, supplier.windowSize()), 1)
+                : 0;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
@@ -328,14 +329,19 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     /** Opens iterators, in iteration order, that cover at least the windows of a serialized key within {@code times}. */
     final List<StoreIterator> scan(Binding<K, V> binding, byte[] key, Times times, boolean forward) {
         List<KeyRange> ranges = ranges(binding, times, part -> layout().rangesOf(key, part.fromMs, part.toMs));
-        return open(binding, times, ranges, forward);
+        return open(binding, times, ranges, keySpanMs(), forward);
+    }
+
+    /** Returns how many milliseconds the scans of one key usually span; 0 if that varies. */
+    long keySpanMs() {
+        return 0;
     }
 
     /** As for one key, opens iterators for a range of keys. */
     final List<StoreIterator> scan(Binding<K, V> binding, Keys keys, Times times, boolean forward) {
         List<KeyRange> ranges =
                 ranges(binding, times, part -> layout().ranges(keys.first, keys.last, part.fromMs, part.toMs));
-        return open(binding, times, ranges, forward);
+        return open(binding, times, ranges, 0, forward);
     }
 
     /**
@@ -370,19 +376,29 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      *
      * @param times the window times that the ranges cover
      * @param ascending the key ranges in ascending order
+     * @param keySpanMs 0 unless the ranges are those of one key; see {@link #keySpanMs}
      */
-    private List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
+    private List<StoreIterator> open(
+            Binding<K, V> binding, Times times, List<KeyRange> ascending, long keySpanMs, boolean forward) {
         long start = binding.meter().get().start();
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
             KeyRange range = ascending.get(forward ? index : ascending.size() - 1 - index);
+            KeyWindows windows = keySpanMs == 0
+                    ? null
+                    : new KeyWindows(
+                            Objects.requireNonNull(range.start()).get(),
+                            spec.form().suffixBytes(),
+                            times.fromMs,
+                            times.toMs,
+                            keySpanMs);
             if (!(binding.bytes() instanceof TransactionalStore store)) {
                 opened.add(binding.bytes().iterate(range, forward));
             } else if (times.fromMs > earlierWindowsMs(store)) {
                 // While a backlog is processed, a transaction spans much event time, and most searches stay within it.
-                opened.add(store.iterateOpen(range, forward));
+                opened.add(store.iterateOpen(windows, range, forward));
             } else {
-                opened.add(store.iterateSince(times.fromMs, range, forward));
+                opened.add(store.iterateSince(times.fromMs, windows, range, forward));
             }
         }
         binding.meter().get().stop(start);

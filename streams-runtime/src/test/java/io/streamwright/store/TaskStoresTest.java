@@ -130,9 +130,11 @@ final class TaskStoresTest {
             TaskSetup.write(stores);
             stores.seal();
             assertThat(stores.hasChanges()).isFalse();
-            store.put("b", "x".repeat(500));
             store.put("b", "x".repeat(600));
+            store.put("b", "x".repeat(500));
             assertThat(stores.uncommittedBytes()).isBetween(1600L, 2000L);
+            store.put("b", "x".repeat(700)); // the space that it outgrows stays in use
+            assertThat(stores.uncommittedBytes()).isBetween(2300L, 2800L);
         }
     }
 

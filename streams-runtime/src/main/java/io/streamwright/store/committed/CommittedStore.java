@@ -19,6 +19,11 @@ public interface CommittedStore {
         return iterate(range, forward);
     }
 
+    /** Like {@link #iterate}, but may leave out all but some windows of one key, which the range spans. */
+    default BytesIterator iterateWindows(KeyWindows windows, KeyRange range, boolean forward) {
+        return iterateSince(windows.fromMs(), range, forward);
+    }
+
     /**
      * Notes that the keys have a time, and that none so far is later than {@code newestMs}. Called by the writing thread.
      *

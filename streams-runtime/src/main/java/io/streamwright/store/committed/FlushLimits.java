@@ -24,11 +24,18 @@ public record FlushLimits(long writeBufferBytes, long flushAfterBytes, long flus
      */
     private static final int MAX_DEFERRED_FACTOR = 50;
 
+    private static final int SMALLEST_FILES_PER_WRITE_BUFFER = 16;
+
     public FlushLimits {
         if (writeBufferBytes < 1 || flushAfterBytes < 1 || flushAfterRecords < 1) {
             throw new IllegalArgumentException("flush limits must be positive: writeBufferBytes=" + writeBufferBytes
                     + " flushAfterBytes=" + flushAfterBytes + " flushAfterRecords=" + flushAfterRecords);
         }
+    }
+
+    /** Returns the size of the fewest changes that are worth a file of their own. */
+    public long smallestFileBytes() {
+        return writeBufferBytes / SMALLEST_FILES_PER_WRITE_BUFFER;
     }
 
     /**

@@ -48,6 +48,23 @@ public record StoreUpdate(
     /** An ordered sequence of changes, in which the last change of a key wins. */
     public interface Changes {
         void forEach(Receiver receiver);
+
+        /** Returns whether {@link #forEach} may read stores or fail. */
+        default boolean isComputed() {
+            return true;
+        }
+    }
+
+    /**
+     * Changes with distinct and ascending keys, which can go into a file as they are.
+     *
+     * @param bytes about their size
+     */
+    public record Sorted(Changes changes, long bytes) implements Changes {
+        @Override
+        public void forEach(Receiver receiver) {
+            changes.forEach(receiver);
+        }
     }
 
     /** Consumes changes in order. */

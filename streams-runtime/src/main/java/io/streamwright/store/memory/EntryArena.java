@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe.
  */
-final class EntryArena implements KeyOrder.Keys {
+public final class EntryArena {
     /**
      * The address that means "no entry". No entry has it, because an address includes a chunk number, and those start
      * at 1.
      */
-    static final int NONE = 0;
+    public static final int NONE = 0;
 
     /** State of an entry that is on disk, or in the batch that is being written. */
     static final byte CLEAN = 0;
     /** State of an entry that still has to be written to disk. */
     static final byte DIRTY = 1;
     /** State of an entry that was replaced by one at another address. */
-    static final byte REPLACED = 2;
+    public static final byte REPLACED = 2;
     /** State of a dirty entry whose key is not on disk, so that its deletion need not be written either. */
     static final byte NEW = 3;
 
@@ -45,10 +45,11 @@ final class EntryArena implements KeyOrder.Keys {
     private static final int TOMBSTONE = -1;
     private static final int OFFSET_BITS = 16;
     private static final int MIN_CHUNK_BYTES = 256;
-    private static final int MAX_CHUNK_BYTES = 1 << OFFSET_BITS;
+    static final int MAX_CHUNK_BYTES = 1 << OFFSET_BITS;
     private static final int MAX_CHUNKS = 1 << (Integer.SIZE - OFFSET_BITS);
-    private static final SpareChunks SPARE_CHUNKS = new SpareChunks(MAX_CHUNK_BYTES);
+    static final SpareChunks SPARE_CHUNKS = new SpareChunks(MAX_CHUNK_BYTES);
 
+    private final long expectedBytes;
     private byte[][] chunks = {new byte[0]};
     private int[] filled = {0};
     private int lastChunk;
@@ -58,18 +59,33 @@ final class EntryArena implements KeyOrder.Keys {
     @SuppressWarnings("UnusedVariable")
     private int prefetchedSum;
 
+    EntryArena() {
+        this(0);
+    }
+
+    /** Creates an empty arena. One that is expected to be large takes all of its chunks from the pool. */
+    public EntryArena(long expectedBytes) {
+        this.expectedBytes = expectedBytes;
+    }
+
     /** Copies an entry in and returns its address; a null value makes a tombstone. */
     int append(byte[] key, byte @Nullable [] value) {
-        int address = allocate(HEADER_BYTES + key.length + (value == null ? 0 : value.length));
+        int address = reserve(key, value == null ? TOMBSTONE : value.length);
+        if (value != null) {
+            System.arraycopy(value, 0, chunk(address), keyStart(address) + key.length, value.length);
+        }
+        return address;
+    }
+
+    /** Adds an entry whose value has any content, and returns its address. */
+    public int reserve(byte[] key, int valueBytes) {
+        int address = allocate(HEADER_BYTES + key.length + Math.max(0, valueBytes));
         byte[] chunk = chunk(address);
         state(address, CLEAN);
         referenced(address, false);
         INTS.set(chunk, offset(address) + KEY_LENGTH, key.length);
-        INTS.set(chunk, offset(address) + VALUE_LENGTH, value == null ? TOMBSTONE : value.length);
+        INTS.set(chunk, offset(address) + VALUE_LENGTH, valueBytes);
         System.arraycopy(key, 0, chunk, keyStart(address), key.length);
-        if (value != null) {
-            System.arraycopy(value, 0, chunk, keyStart(address) + key.length, value.length);
-        }
         return address;
     }
 
@@ -84,14 +100,14 @@ final class EntryArena implements KeyOrder.Keys {
     private int allocate(int size) {
         if (size > chunks[lastChunk].length - filled[lastChunk]) {
             if (lastChunk + 1 == MAX_CHUNKS) {
-                throw new IllegalStateException("one commit brought a store to " + bytes
+                throw new IllegalStateException("one transaction brought a store to " + bytes
                         + " bytes in memory, the most it can hold: lower statestore.uncommitted.max.bytes");
             }
             if (++lastChunk == chunks.length) {
                 chunks = Arrays.copyOf(chunks, 2 * lastChunk);
                 filled = Arrays.copyOf(filled, 2 * lastChunk);
             }
-            int usual = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, bytes / 4));
+            int usual = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, Math.max(bytes, expectedBytes) / 4));
             chunks[lastChunk] = SPARE_CHUNKS.allocate(Math.max(size, usual));
             bytes += chunks[lastChunk].length;
         }
@@ -101,7 +117,7 @@ final class EntryArena implements KeyOrder.Keys {
     }
 
     /** Gives the memory to later arenas. Any further access to an entry throws. */
-    void recycle() {
+    public void recycle() {
         byte[][] all = chunks;
         chunks = new byte[0][];
         Arrays.stream(all, 0, lastChunk + 1).forEach(SPARE_CHUNKS::recycle);
@@ -120,7 +136,7 @@ final class EntryArena implements KeyOrder.Keys {
     }
 
     /** Visits the entries that were not replaced, oldest first. */
-    void forEach(IntConsumer visitor) {
+    public void forEach(IntConsumer visitor) {
         for (int chunk = 1; chunk <= lastChunk; chunk++) {
             int offset = 0;
             while (offset < filled[chunk]) {
@@ -134,7 +150,6 @@ final class EntryArena implements KeyOrder.Keys {
     }
 
     /** Returns a copy of the key. */
-    @Override
     public byte[] key(int address) {
         return Arrays.copyOfRange(chunk(address), keyStart(address), keyEnd(address));
     }
@@ -150,24 +165,34 @@ final class EntryArena implements KeyOrder.Keys {
         return valueLength(address) == TOMBSTONE;
     }
 
-    @Override
-    public int compareKey(int address, byte[] key) {
+    /** Compares an entry's key with another key, as unsigned bytes. */
+    int compareKey(int address, byte[] key) {
         return KeyBytes.compare(chunk(address), keyStart(address), keyEnd(address), key);
     }
 
-    @Override
-    public long head(int address, int prefixBytes) {
+    /** Returns the eight bytes of a key that follow a prefix, packed by {@link KeyBytes#head}. */
+    long head(int address, int prefixBytes) {
         return KeyBytes.head(chunk(address), keyStart(address) + prefixBytes, keyEnd(address));
     }
 
-    boolean isIn(int address, List<KeyRange> ranges) {
+    /** Compares the keys of two entries. */
+    int compareKeys(int address, int other) {
+        return Arrays.compareUnsigned(
+                chunk(address), keyStart(address), keyEnd(address), chunk(other), keyStart(other), keyEnd(other));
+    }
+
+    public boolean isIn(int address, List<KeyRange> ranges) {
         for (KeyRange range : ranges) {
-            if ((range.start() == null || compareKey(address, range.start().get()) >= 0)
-                    && (range.end() == null || compareKey(address, range.end().get()) < 0)) {
+            if (isIn(address, range)) {
                 return true;
             }
         }
         return false;
+    }
+
+    boolean isIn(int address, KeyRange range) {
+        return (range.start() == null || compareKey(address, range.start().get()) >= 0)
+                && (range.end() == null || compareKey(address, range.end().get()) < 0);
     }
 
     /** Returns the big-endian number that starts some bytes before the end of a key. */
@@ -176,7 +201,12 @@ final class EntryArena implements KeyOrder.Keys {
     }
 
     int keyHash(int address) {
-        return KeyBytes.hash(chunk(address), keyStart(address), keyEnd(address));
+        return prefixHash(address, 0);
+    }
+
+    /** Returns the hash of a key without its last bytes. */
+    int prefixHash(int address, int suffixBytes) {
+        return KeyBytes.hash(chunk(address), keyStart(address), keyEnd(address) - suffixBytes);
     }
 
     int keyLength(int address) {
@@ -200,7 +230,7 @@ final class EntryArena implements KeyOrder.Keys {
         return chunk(address)[offset(address)];
     }
 
-    void state(int address, byte state) {
+    public void state(int address, byte state) {
         chunk(address)[offset(address)] = state;
     }
 
@@ -230,7 +260,7 @@ final class EntryArena implements KeyOrder.Keys {
         }
     }
 
-    int sizeBytes(int address) {
+    public int sizeBytes(int address) {
         return HEADER_BYTES + keyLength(address) + Math.max(0, valueLength(address));
     }
 
@@ -239,8 +269,13 @@ final class EntryArena implements KeyOrder.Keys {
         return bytes;
     }
 
-    private int valueLength(int address) {
+    public int valueLength(int address) {
         return (int) INTS.get(chunk(address), offset(address) + VALUE_LENGTH);
+    }
+
+    /** Returns where the value begins in the entry's {@link #chunk}. */
+    public int valueStart(int address) {
+        return keyEnd(address);
     }
 
     private int keyEnd(int address) {
@@ -251,7 +286,8 @@ final class EntryArena implements KeyOrder.Keys {
         return offset(address) + HEADER_BYTES;
     }
 
-    private byte[] chunk(int address) {
+    /** Returns the array that holds an entry. */
+    public byte[] chunk(int address) {
         return chunks[address >>> OFFSET_BITS];
     }
 

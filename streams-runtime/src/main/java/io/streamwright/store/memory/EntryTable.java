@@ -2,7 +2,6 @@ package io.streamwright.store.memory;
 
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -12,33 +11,23 @@ import org.jspecify.annotations.Nullable;
  * written to disk).
  *
  * <p>Entries are never removed one by one: a deletion is a tombstone, and {@link #copy} builds a table without the
- * unwanted entries. A sorted index is built for the first range scan, so stores that are read by key alone do not pay
- * for it.
+ * unwanted entries. A {@link ScanIndex} is built for the first scan, so stores that are read by key alone do not pay for it.
  *
  * <p>Not thread-safe, but any number of threads may call {@link #find} while none writes.
  */
 final class EntryTable {
-    private static final int MIN_SLOTS = 8;
+    private static final int MIN_DIRTY = 8;
 
-    private final EntryArena arena = new EntryArena();
+    private final EntryArena arena;
+    private final HashSlots slots;
 
-    /**
-     * The hash table's slots, using open addressing with linear probing. A slot holds a key's hash in its upper 32 bits
-     * and the entry's address in the lower 32; 0 marks a free slot.
-     */
-    private long[] slots = new long[MIN_SLOTS];
-
-    private int entries;
     private int tombstones;
     /** The total size of the current entries, excluding those superseded by a later write of the same key. */
     private long liveBytes;
-    /**
-     * The index of the entries in key order; null until a scan needs it. It omits tombstones, so that a store used as a
-     * queue does not scan its deletions.
-     */
-    private @Nullable KeyOrder order;
+    /** It omits tombstones, so that a store used as a queue does not scan its deletions. */
+    private final ScanIndex scans;
     /** Addresses of the dirty entries, and of entries that were dirty when they were replaced. */
-    private int[] dirty = new int[MIN_SLOTS];
+    private final PooledLongs dirty = new PooledLongs(MIN_DIRTY);
 
     private int dirtyCount;
     private long dirtyBytes;
@@ -46,52 +35,34 @@ final class EntryTable {
     @SuppressWarnings("UnusedVariable")
     private int prefetchedSum;
 
+    EntryTable() {
+        this(0, 0);
+    }
+
+    private EntryTable(int expectedEntries, long expectedBytes) {
+        var entries = new EntryArena(expectedBytes);
+        arena = entries;
+        slots = new HashSlots(expectedEntries);
+        scans = new ScanIndex(entries, address -> !entries.isTombstone(address));
+    }
+
     EntryArena arena() {
         return arena;
     }
 
     /** Returns the address of a key's entry, which may be a tombstone; {@link EntryArena#NONE} if there is none. */
     int find(byte[] key) {
-        return (int) slots[slotOf(key, KeyBytes.hash(key))];
+        return slots.get(slots.slotOf(arena, key, KeyBytes.hash(key)));
     }
 
-    /**
-     * Pulls the entries of some hundred keys into the CPU cache. In these short loops the cache misses overlap; in separate
-     * look-ups each would be waited for.
-     */
+    /** Pulls the entries of some hundred keys into the CPU cache. */
     void prefetch(List<byte[]> keys) {
-        int[] found = new int[keys.size()];
-        int mask = slots.length - 1;
         int sum = 0;
-        for (int index = 0; index < found.length; index++) {
+        for (int index = 0; index < keys.size(); index++) {
             sum += keys.get(index).length;
         }
-        for (int index = 0; index < found.length; index++) {
-            found[index] = KeyBytes.hash(keys.get(index));
-        }
-        for (int hash : found) {
-            sum += (int) slots[hash & mask];
-        }
-        for (int index = 0; index < found.length; index++) {
-            int slot = found[index] & mask;
-            while (slots[slot] != 0 && hashIn(slots[slot]) != found[index]) {
-                slot = (slot + 1) & mask;
-            }
-            found[index] = (int) slots[slot];
-        }
-        arena.prefetch(found, 0, found.length);
         prefetchedSum = sum;
-    }
-
-    /** Returns the slot that holds a key, or the free slot for it. */
-    private int slotOf(byte[] key, int hash) {
-        int mask = slots.length - 1;
-        for (int slot = hash & mask; ; slot = (slot + 1) & mask) {
-            long found = slots[slot];
-            if (found == 0 || (hashIn(found) == hash && arena.compareKey((int) found, key) == 0)) {
-                return slot;
-            }
-        }
+        var unused = slots.prefetch(arena, KeyBytes.hashes(keys));
     }
 
     /**
@@ -102,8 +73,8 @@ final class EntryTable {
      */
     void putDirty(byte[] key, byte @Nullable [] value, boolean isComplete) {
         int hash = KeyBytes.hash(key);
-        int slot = slotOf(key, hash);
-        int address = (int) slots[slot];
+        int slot = slots.slotOf(arena, key, hash);
+        int address = slots.get(slot);
         boolean isNew = isComplete && (address == EntryArena.NONE || isAbsentFromDisk(address));
         if (address == EntryArena.NONE) {
             if (isNew && value == null) {
@@ -129,77 +100,53 @@ final class EntryTable {
     /** Adds a value that was read from disk, unless the table has an entry for the key, which is at least as new. */
     void putClean(byte[] key, byte @Nullable [] value) {
         int hash = KeyBytes.hash(key);
-        int slot = slotOf(key, hash);
-        if (slots[slot] == 0) {
+        int slot = slots.slotOf(arena, key, hash);
+        if (slots.get(slot) == EntryArena.NONE) {
             insert(slot, hash, key, value);
         }
     }
 
     private int insert(int slot, int hash, byte[] key, byte @Nullable [] value) {
         int address = arena.append(key, value);
-        if (order != null && value != null) {
-            order.insert(key, address);
-        }
+        scans.added(key, address);
         occupy(slot, hash, address);
         return address;
     }
 
     private void occupy(int slot, int hash, int address) {
-        slots[slot] = ((long) hash << Integer.SIZE) | Integer.toUnsignedLong(address);
+        slots.set(slot, hash, address);
         liveBytes += arena.sizeBytes(address);
         tombstones += arena.isTombstone(address) ? 1 : 0;
-        if (++entries > slots.length / 4 * 3) {
-            long[] full = slots;
-            slots = new long[2 * full.length];
-            for (long moved : full) {
-                if (moved != 0) {
-                    slots[freeSlot(hashIn(moved))] = moved;
-                }
-            }
-        }
-    }
-
-    private int freeSlot(int hash) {
-        int mask = slots.length - 1;
-        int slot = hash & mask;
-        while (slots[slot] != 0) {
-            slot = (slot + 1) & mask;
-        }
-        return slot;
-    }
-
-    private static int hashIn(long slot) {
-        return (int) (slot >>> Integer.SIZE);
     }
 
     private void retire(byte[] key, int address) {
         if (arena.isTombstone(address)) {
             tombstones--;
-        } else if (order != null) {
-            order.remove(key);
+        } else {
+            scans.hidden(key);
         }
         if (arena.isDirty(address)) {
             dirtyBytes -= arena.sizeBytes(address);
         }
-        entries--;
+
         liveBytes -= arena.sizeBytes(address);
         arena.state(address, EntryArena.REPLACED);
     }
 
     private void markDirty(int address, byte state) {
-        if (dirtyCount == dirty.length) {
-            dirty = Arrays.copyOf(dirty, 2 * dirtyCount);
+        if (dirtyCount == dirty.length()) {
+            dirty.grow();
         }
-        dirty[dirtyCount++] = address;
+        dirty.set(dirtyCount++, address);
         dirtyBytes += arena.sizeBytes(address);
         arena.state(address, state);
     }
 
     EntryArena copyDirty() {
-        EntryArena copy = new EntryArena();
+        EntryArena copy = new EntryArena(dirtyBytes);
         for (int index = 0; index < dirtyCount; index++) {
-            if (arena.isDirty(dirty[index])) {
-                copy.append(arena, dirty[index]);
+            if (arena.isDirty((int) dirty.get(index))) {
+                copy.append(arena, (int) dirty.get(index));
             }
         }
         return copy;
@@ -207,29 +154,17 @@ final class EntryTable {
 
     void markClean() {
         for (int index = 0; index < dirtyCount; index++) {
-            if (arena.isDirty(dirty[index])) {
-                arena.state(dirty[index], EntryArena.CLEAN);
+            if (arena.isDirty((int) dirty.get(index))) {
+                arena.state((int) dirty.get(index), EntryArena.CLEAN);
             }
         }
         dirtyCount = 0;
         dirtyBytes = 0;
     }
 
-    /** Returns the entries that have a value, in key order. */
-    KeyOrder order() {
-        if (order == null) {
-            KeyOrder built = new KeyOrder(arena);
-            Arrays.stream(KeySort.sorted(arena))
-                    .filter(address -> !arena.isTombstone(address))
-                    .forEach(built::append);
-            order = built;
-        }
-        return order;
-    }
-
-    /** Discards the sorted key index to free its memory. The next scan rebuilds it. */
-    void forgetOrder() {
-        order = null;
+    /** Returns the index of the entries that have a value. */
+    ScanIndex scans() {
+        return scans;
     }
 
     /**
@@ -242,14 +177,17 @@ final class EntryTable {
 
     /** Returns a table of the entries that pass a filter and lie in the given disjoint, ascending key ranges. */
     EntryTable copy(List<KeyRange> ranges, IntPredicate keeps) {
-        EntryTable copy = new EntryTable();
-        copy.slots = new long[Math.max(MIN_SLOTS, Integer.highestOneBit(entries))];
+        EntryTable copy = new EntryTable(slots.size() / 2, liveBytes / 2);
+        KeyOrder order = scans.isSorted() ? scans.order() : null;
         if (order != null) {
-            KeyOrder copiedOrder = copy.order();
+            KeyOrder copiedOrder = scans.needsOrder() ? copy.scans.order() : null;
             for (KeyRange range : ranges) {
                 order.scan(range, true, address -> {
                     if (keeps.test(address)) {
-                        copiedOrder.append(copy.adopt(arena, address));
+                        int copied = copy.adopt(arena, address);
+                        if (copiedOrder != null) {
+                            copiedOrder.append(copied);
+                        }
                     }
                     return true;
                 });
@@ -270,7 +208,7 @@ final class EntryTable {
     private int adopt(EntryArena source, int sourceAddress) {
         int address = arena.append(source, sourceAddress);
         int hash = arena.keyHash(address);
-        occupy(freeSlot(hash), hash, address);
+        occupy(slots.freeSlot(hash), hash, address);
         if (arena.isDirty(address)) {
             markDirty(address, arena.state(address));
         }
@@ -279,7 +217,7 @@ final class EntryTable {
 
     /** Returns the number of entries that have a value. */
     int values() {
-        return entries - tombstones;
+        return slots.size() - tombstones;
     }
 
     boolean hasTombstones() {
@@ -296,10 +234,13 @@ final class EntryTable {
 
     /** Returns the heap that the table takes; 0 if it is empty. */
     long bytes() {
-        if (entries == 0) {
-            return 0;
-        }
-        long indexes = (long) slots.length * Long.BYTES + (long) dirty.length * Integer.BYTES;
-        return arena.bytes() + indexes + (order == null ? 0 : order.bytes());
+        return slots.size() == 0 ? 0 : arena.bytes() + slots.bytes() + dirty.bytes() + scans.bytes();
+    }
+
+    /** Gives the memory of all but the arena back to the pool. The table is unusable afterwards. */
+    void recycleIndexes() {
+        slots.recycle();
+        dirty.recycle();
+        scans.forget();
     }
 }

@@ -5,7 +5,9 @@ import static io.streamwright.store.memory.Coverage.NO_TIME;
 import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Chooses the clean entries that leave a store's memory, by how the store was read since its last eviction.
@@ -39,17 +41,17 @@ final class Eviction {
         if (scans.latestFromMs != NO_TIME && scans.all * ENTRIES_PER_SCAN > table.values()) {
             long oldMs = timeOfOldest(rowBytes);
             if (oldMs < scans.latestFromMs) {
-                return withoutLowestKeys(rowBytes, address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs);
+                return without(rowBytes, address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs);
             }
         }
         return scans.covered * ENTRIES_PER_SCAN > table.values()
-                ? withoutLowestKeys(rowBytes, any -> true)
+                ? withoutLowestKeys(rowBytes)
                 : withoutUnread(excessBytes);
     }
 
     /** Estimates the time up to which the clean rows take so many bytes; {@link Long#MAX_VALUE} if there are none. */
     private long timeOfOldest(long bytes) {
-        int[] sample = table.order().sample(SAMPLED_ROWS);
+        int[] sample = sample();
         long[] times = new long[sample.length];
         int count = 0;
         for (int address : sample) {
@@ -64,14 +66,30 @@ final class Eviction {
         return times[(int) Longs.constrainToRange(sample.length * bytes / table.liveBytes(), 0, count - 1)];
     }
 
+    /** Returns the addresses of about so many rows. The same entries always give the same sample. */
+    private int[] sample() {
+        var random = new SplittableRandom(0);
+        IntStream.Builder sample = IntStream.builder();
+        arena.forEach(address -> {
+            if (!arena.isTombstone(address) && random.nextInt(table.values()) < SAMPLED_ROWS) {
+                sample.add(address);
+            }
+        });
+        return sample.build().toArray();
+    }
+
     private long timeOf(int address) {
         return coverage.timeOf(arena, address);
     }
 
-    /** Evicts all clean tombstones, and the lowest keys among the rows that may go. */
-    private EntryTable withoutLowestKeys(long rowBytes, IntPredicate mayGo) {
+    private EntryTable withoutLowestKeys(long rowBytes) {
+        var unused = table.scans().order();
+        return without(rowBytes, any -> true);
+    }
+
+    /** Evicts all clean tombstones, and the first of the rows that may go, in the order of {@link EntryTable#copy}. */
+    private EntryTable without(long rowBytes, IntPredicate mayGo) {
         Victims victims = new Victims(rowBytes);
-        table.order();
         return table.copy(address -> arena.isDirty(address)
                 || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address))));
     }
@@ -83,7 +101,7 @@ final class Eviction {
                 bytesOf(address -> !arena.isReferenced(address) && !arena.isDirty(address) && !isRedundant(address));
         Victims cold = new Victims(remainingBytes);
         Victims hot = new Victims(remainingBytes - coldBytes);
-        table.forgetOrder();
+        table.scans().forget();
         return table.copy(address -> {
             Victims victims = arena.isReferenced(address) ? hot : cold;
             arena.referenced(address, false);

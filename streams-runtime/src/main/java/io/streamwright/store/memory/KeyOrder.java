@@ -5,7 +5,6 @@ import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -19,11 +18,11 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <p>Not thread-safe.
  */
-public final class KeyOrder {
+final class KeyOrder {
     private static final int BLOCK_ENTRIES = 64;
     private static final int BLOCK_BYTES = 160 + BLOCK_ENTRIES * (Integer.BYTES + Long.BYTES);
 
-    private final Keys keys;
+    private final EntryArena keys;
     /**
      * The blocks of the sorted index, in key order. The first has the empty key as its lower bound, and is the only one
      * that may have no entries.
@@ -36,7 +35,7 @@ public final class KeyOrder {
      */
     private long[] fenceHeads = new long[2];
 
-    public KeyOrder(Keys keys) {
+    KeyOrder(EntryArena keys) {
         this.keys = keys;
         addBlock(0, new Block(new byte[0]));
     }
@@ -52,7 +51,7 @@ public final class KeyOrder {
     }
 
     /** Adds an entry whose key is not present. */
-    public void insert(byte[] key, int id) {
+    void insert(byte[] key, int id) {
         int number = blockOf(key);
         if (blocks.get(number).size == BLOCK_ENTRIES) {
             addBlock(number + 1, blocks.get(number).split(keys));
@@ -65,7 +64,7 @@ public final class KeyOrder {
     }
 
     /** Removes a key that is present. */
-    public void remove(byte[] key) {
+    void remove(byte[] key) {
         int number = blockOf(key);
         Block block = blocks.get(number);
         block.remove(ceiling(block, 0, key));
@@ -76,7 +75,7 @@ public final class KeyOrder {
     }
 
     /** Visits the entries in a range until the visitor returns false; returns whether it accepted them all. */
-    public boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
+    boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
         Bytes start = range.start();
         Bytes end = range.end();
         if (range.isEmpty()) {
@@ -99,21 +98,6 @@ public final class KeyOrder {
             }
         }
         return true;
-    }
-
-    /** Returns up to so many random ids, which may repeat. The same entries always give the same sample. */
-    int[] sample(int maxIds) {
-        var random = new SplittableRandom(0);
-        int[] ids = new int[maxIds];
-        int count = 0;
-        for (long draw = 0; draw < maxIds; draw++) {
-            Block block = blocks.get((int) (draw * blocks.size() / maxIds));
-            int index = random.nextInt(BLOCK_ENTRIES);
-            if (index < block.size) {
-                ids[count++] = block.ids[index];
-            }
-        }
-        return Arrays.copyOf(ids, count);
     }
 
     long bytes() {
@@ -215,27 +199,6 @@ public final class KeyOrder {
         return low;
     }
 
-    /** Gives access to the entries' keys. */
-    public interface Keys {
-        /** Returns the key of the entry with this id, in an array that is never modified afterwards. */
-        byte[] key(int id);
-
-        /** Compares an entry's key with another key, as unsigned bytes. */
-        default int compareKey(int id, byte[] other) {
-            byte[] key = key(id);
-            return KeyBytes.compare(key, 0, key.length, other);
-        }
-
-        /**
-         * Returns the eight bytes of an entry's key that follow its first {@code prefixBytes} bytes, packed into an
-         * order-preserving long by {@link KeyBytes#head}.
-         */
-        default long head(int id, int prefixBytes) {
-            byte[] key = key(id);
-            return KeyBytes.head(key, prefixBytes, key.length);
-        }
-    }
-
     private static final class Block {
         private final byte[] fence;
         private final long[] heads = new long[BLOCK_ENTRIES];
@@ -260,7 +223,7 @@ public final class KeyOrder {
         }
 
         /** Moves the upper half into a new block. */
-        Block split(Keys keys) {
+        Block split(EntryArena keys) {
             int middle = size / 2;
             Block upper = new Block(keys.key(ids[middle]));
             copy(middle, upper, 0);

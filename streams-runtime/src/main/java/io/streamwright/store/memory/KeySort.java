@@ -35,9 +35,14 @@ final class KeySort {
     static int[] sorted(EntryArena arena) {
         IntStream.Builder all = IntStream.builder();
         arena.forEach(all);
-        var sort = new KeySort(arena, all.build().toArray());
+        return sorted(arena, all.build().toArray(), 0);
+    }
+
+    /** Sorts and returns the addresses of some entries, whose keys share their first bytes. */
+    static int[] sorted(EntryArena arena, int[] addresses, int prefixBytes) {
+        var sort = new KeySort(arena, addresses);
         Deque<Run> unsorted = new ArrayDeque<>();
-        unsorted.push(new Run(0, sort.addresses.length, 0));
+        unsorted.push(new Run(0, addresses.length, prefixBytes));
         while (!unsorted.isEmpty()) {
             Run run = unsorted.pop();
             sort.sort(run);

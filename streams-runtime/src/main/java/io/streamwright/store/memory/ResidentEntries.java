@@ -1,10 +1,10 @@
 package io.streamwright.store.memory;
 
-import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.topology.Prefetch;
 import java.util.List;
@@ -80,9 +80,8 @@ final class ResidentEntries {
      * Passes the address of each entry in a range to {@code visitor} until it returns false, and returns whether it
      * accepted them all. Call {@link #startScan} first.
      */
-    boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
-
-        return table.order().scan(range, forward, visitor);
+    boolean scan(KeyRange range, @Nullable KeyWindows windows, boolean forward, IntPredicate visitor) {
+        return table.scans().scan(range, windows, forward, visitor);
     }
 
     /**
@@ -100,15 +99,14 @@ final class ResidentEntries {
             compact(range.complement());
             dropped = range;
         });
-        int next = 0;
-        for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
+        changes.forEachBatch((keys, values) -> {
             if (keys.size() >= Prefetch.MIN_BATCH) {
                 table.prefetch(keys);
             }
-            for (byte[] key : keys) {
-                table.putDirty(key, changes.values().get(next++), coverage.covers(key));
+            for (int index = 0; index < keys.size(); index++) {
+                table.putDirty(keys.get(index), values.get(index), coverage.covers(keys.get(index)));
             }
-        }
+        });
         position = OptionalLong.of(update.position());
         checkpoint = update.checkpoint() == null ? checkpoint : update.checkpoint();
         isDirty = true;
@@ -126,9 +124,10 @@ final class ResidentEntries {
     }
 
     private void replaceTable(EntryTable copy) {
-        EntryArena former = table.arena();
+        EntryTable former = table;
         table = copy;
-        former.recycle();
+        former.recycleIndexes();
+        former.arena().recycle();
     }
 
     /**
@@ -142,13 +141,14 @@ final class ResidentEntries {
     /** Like {@link #copyDirty}, but forgets all entries instead of copying any. */
     Unwritten takeAll() {
         Unwritten update = dirtyIn(table.arena());
+        table.recycleIndexes();
         clear(position);
         markClean();
         return update;
     }
 
     private Unwritten dirtyIn(EntryArena arena) {
-        StoreUpdate.Changes changes = receiver -> {
+        StoreUpdate.Changes inKeyOrder = receiver -> {
             int[] sorted = KeySort.sorted(arena);
             for (int start = 0; start < sorted.length; start += TOUCHED_KEYS) {
                 int end = Math.min(sorted.length, start + TOUCHED_KEYS);
@@ -164,7 +164,12 @@ final class ResidentEntries {
             }
         };
         return new Unwritten(
-                new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), changes, checkpoint),
+                new StoreUpdate(
+                        name,
+                        position.orElseThrow(),
+                        Optional.ofNullable(dropped),
+                        new StoreUpdate.Sorted(inKeyOrder, table.dirtyBytes()),
+                        checkpoint),
                 arena);
     }
 

@@ -42,9 +42,6 @@ public final class TieredStorage implements CommittedStorage {
     /** The part of the budget that a store may fill during a bulk restore. A few do so at once, while others are written. */
     private static final int SPILLS_PER_BUDGET = 8;
 
-    /** Fewer changes are not worth a file of their own. */
-    private static final int SMALLEST_SPILLS_PER_WRITE_BUFFER = 16;
-
     /** One for two cores. Scans and cache misses take them all. */
     private static final int GLOBAL_STRIPES =
             Ints.constrainToRange(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
@@ -128,7 +125,7 @@ public final class TieredStorage implements CommittedStorage {
         List<CommitChanges> changes = new ArrayList<>();
         for (StoreUpdate update : updates) {
             changed.add(named(update.store()));
-            changes.add(CommitChanges.of(update));
+            changes.add(new CommitChanges(update));
         }
         lock.exclusively(() -> {
             for (StoreUpdate update : updates) {
@@ -146,10 +143,10 @@ public final class TieredStorage implements CommittedStorage {
     }
 
     private void apply(CommitChanges changes) {
-        unflushedBytes += changes.bytes();
-        unflushedRecords += changes.keys().size();
-        hasUnloggedChanges |= changes.update().position() == StoreUpdate.NO_POSITION;
         named(changes.update().store()).apply(changes);
+        unflushedBytes += changes.bytes();
+        unflushedRecords += changes.records();
+        hasUnloggedChanges |= changes.update().position() == StoreUpdate.NO_POSITION;
     }
 
     private boolean isFlushDue() {
@@ -182,7 +179,7 @@ public final class TieredStorage implements CommittedStorage {
         long maxBytes = Math.min(MAX_DIRTY_BYTES, memory.maxBytes() / SPILLS_PER_BUDGET);
         lock.exclusively(() -> {
             boolean isDue = isLast ? !store.isComplete() : store.evictableBytes() >= maxBytes;
-            if (isDue && store.dirtyBytes() > limits.writeBufferBytes() / SMALLEST_SPILLS_PER_WRITE_BUFFER) {
+            if (isDue && store.dirtyBytes() > limits.smallestFileBytes()) {
                 store.spill();
                 unflushedBytes = 0;
                 unflushedRecords = 0;

@@ -6,6 +6,7 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.KeyWindows;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -247,7 +248,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
-        return new Scan(fromMs, range, forward);
+        return new Scan(fromMs, null, range, forward);
+    }
+
+    @Override
+    public BytesIterator iterateWindows(KeyWindows windows, KeyRange range, boolean forward) {
+        return new Scan(windows.fromMs(), windows, range, forward);
     }
 
     @Override
@@ -483,6 +489,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
      */
     private final class Scan implements BytesIterator, MemoryReader {
         private final long fromMs;
+        private final @Nullable KeyWindows windows;
         private final boolean forward;
         private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
         private long batchBytes;
@@ -497,11 +504,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
          */
         private @Nullable BytesIterator onDisk;
 
-        Scan(long fromMs, KeyRange range, boolean forward) {
+        Scan(long fromMs, @Nullable KeyWindows windows, KeyRange range, boolean forward) {
+            this.windows = windows;
             this.fromMs = fromMs;
             this.forward = forward;
             this.rest = range;
-            refill(range, FIRST_SCAN_ENTRIES);
+            refill(range, windows == null ? FIRST_SCAN_ENTRIES : MAX_SCAN_ENTRIES); // a join reads all of its matches
         }
 
         private void refill(KeyRange range, int maxEntries) {
@@ -520,6 +528,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     moveToDisk();
                 } else if (resident.scan(
                         range,
+                        windows,
                         forward,
                         address -> batch.size() < maxEntries && batchBytes < MAX_BATCH_BYTES && copy(address))) {
                     rest = null;
@@ -615,7 +624,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         public BytesIterator iterate(KeyRange range, boolean forward) {
             lock.lockExclusively();
             try {
-                return onDisk == null ? new Scan(Long.MIN_VALUE, range, forward) : onDisk.iterate(range, forward);
+                return onDisk == null ? new Scan(Long.MIN_VALUE, null, range, forward) : onDisk.iterate(range, forward);
             } finally {
                 lock.unlockExclusively();
             }

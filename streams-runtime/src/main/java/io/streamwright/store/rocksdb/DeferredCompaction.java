@@ -129,6 +129,10 @@ final class DeferredCompaction {
         }
     }
 
+    synchronized boolean isDeferred() {
+        return defers;
+    }
+
     synchronized int waitingFiles() {
         return waitingFiles;
     }

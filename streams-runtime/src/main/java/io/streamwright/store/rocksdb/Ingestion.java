@@ -25,7 +25,7 @@ import org.rocksdb.WriteOptions;
  *
  * <p>RocksDB cannot do both at once. So an intent is flushed first, which the batch deletes. A restart that finds the
  * intent finishes the work: the file exists until it is ingested, and ingesting it again changes nothing, since any later
- * write becomes durable together with the batch.
+ * write becomes durable together with the batch. Several stores advance atomically if their intents are flushed together.
  *
  * <pre>
  * key:    0, "ingesting ", store name (among the positions)
@@ -52,14 +52,26 @@ final class Ingestion {
 
     /** Makes the changes and the batch durable. Nothing else may be written before {@link #finish}. */
     void prepare(StoreUpdate.Changes changes, WriteBatch batch) throws RocksDBException {
+        try (var intents = new WriteBatch()) {
+            propose(changes, batch, intents);
+            commit(families, writing, intents);
+        }
+    }
+
+    /** Writes the file, and adds the intent to those of other stores. Nothing changes until they are {@linkplain #commit committed}. */
+    void propose(StoreUpdate.Changes changes, WriteBatch batch, WriteBatch intents) throws RocksDBException {
         long number = Nonces.next();
-        DiskSpaceWait.retry(families, () -> SstFiles.write(file(number), changes));
+        DiskSpaceWait.retry(families, () -> SstFiles.write(file(number), families.optionsOf(store), changes));
         batch.delete(families.positions(), intentKey);
+        intents.put(families.positions(), intentKey, Bytes.concat(Longs.toByteArray(number), batch.data()));
+    }
+
+    /** Makes intents durable all at once, together with any other content of their batch, which thus precedes the files. */
+    static void commit(ColumnFamilies families, WriteOptions writing, WriteBatch intents) throws RocksDBException {
         RocksDB database = families.database();
-        byte[] intent = Bytes.concat(Longs.toByteArray(number), batch.data());
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             DiskSpaceWait.retry(families, () -> {
-                database.put(families.positions(), writing, intentKey, intent);
+                database.write(writing, intents);
                 database.flush(options, families.all());
             });
         }

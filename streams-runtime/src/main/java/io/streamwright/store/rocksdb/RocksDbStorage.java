@@ -26,6 +26,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -76,7 +76,13 @@ final class RocksDbStorage implements CommittedStorage {
     /** The space that the next batch reserves, since growing would copy it several times. Unused pages take no memory. */
     private int expectedBatchBytes;
 
-    private RocksDbStorage(DirectoryLock lock, ColumnFamilies families) {
+    /** The ingestions of the current batch, or of one that has failed. */
+    private final List<Ingestion> ingestions = new ArrayList<>();
+
+    private final long minFileBytes;
+
+    private RocksDbStorage(DirectoryLock lock, ColumnFamilies families, FlushLimits limits) {
+        this.minFileBytes = limits.smallestFileBytes();
         this.lock = lock;
         this.families = families;
         this.buffer = UnflushedRows.PROCESS.of(families);
@@ -98,7 +104,7 @@ final class RocksDbStorage implements CommittedStorage {
                             + "; if its files are damaged, " + rebuildAdvice(taskId, stores),
                     e);
         }
-        RocksDbStorage storage = new RocksDbStorage(lock, families);
+        RocksDbStorage storage = new RocksDbStorage(lock, families, limits);
         stores.forEach(store -> storage.layouts.put(store.name(), store));
         try {
             stores.forEach(store -> storage.add(taskId, store));
@@ -301,24 +307,22 @@ final class RocksDbStorage implements CommittedStorage {
     @Override
     public void write(List<StoreUpdate> updates) {
         try (WriteBatch batch = new WriteBatch(expectedBatchBytes)) {
+            if (!ingestions.isEmpty()) {
+                flush(true); // the failed attempt may have left its intents in a memtable
+                finishIngestions();
+            }
+            long fileBytes = 0;
             for (StoreUpdate update : updates) {
-                RocksDbStore store = named(update.store());
-                if (update.dropped().isPresent()) {
-                    drop(batch, store, update.dropped().get());
-                }
-                store.gaps().startWrite();
-                var rows = new BatchRows(batch, store);
-                update.changes().forEach(rows);
-                store.compaction()
-                        .written(
-                                rows.added,
-                                rows.all - rows.added,
-                                update.dropped().isPresent());
-                putProgress(batch, update);
+                fileBytes += add(update, batch);
             }
             expectedBatchBytes = Ints.saturatedCast(batch.getDataSize() * 3 / 2);
-            throttle(updates, batch.getDataSize());
-            buffer.write(() -> families.database().write(withoutLog, batch));
+            throttle(updates, batch.getDataSize() + fileBytes);
+            if (ingestions.isEmpty()) {
+                buffer.write(() -> families.database().write(withoutLog, batch));
+            } else {
+                buffer.change(() -> Ingestion.commit(families, withoutLog, batch));
+                finishIngestions();
+            }
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
         } finally {
@@ -329,6 +333,51 @@ final class RocksDbStorage implements CommittedStorage {
             flush(true);
         }
         FreedMemory.PROCESS.returnIfNeeded();
+    }
+
+    /**
+     * Adds an update to a batch. Many rows go into a file of their own if they are mostly new and rarely read, which is also when their
+     * compaction waits. Other rows are better off in a memtable, which merges several batches, and whose file stays in the kernel's cache.
+     *
+     * @return the size of the rows in a file
+     */
+    private long add(StoreUpdate update, WriteBatch batch) throws RocksDBException {
+        RocksDbStore store = named(update.store());
+        if (update.dropped().isPresent()) {
+            drop(batch, store, update.dropped().get());
+        }
+        store.gaps().startWrite();
+        if (update.changes() instanceof StoreUpdate.Sorted sorted
+                && sorted.bytes() >= minFileBytes
+                && store.compaction().isDeferred()) {
+            var ingestion = new Ingestion(families, update.store(), withoutLog);
+            try (WriteBatch progress = new WriteBatch()) {
+                putProgress(progress, update);
+                buffer.change(() -> ingestion.propose(file -> store.passRows(update, file), progress, batch));
+            }
+            ingestions.add(ingestion);
+            return sorted.bytes();
+        }
+        store.passRows(update, (key, value) -> {
+            try {
+                if (value == null) {
+                    batch.delete(store.family(), key.get());
+                } else {
+                    batch.put(store.family(), key.get(), value);
+                }
+            } catch (RocksDBException e) {
+                throw store.failed("prepare a commit", e);
+            }
+        });
+        putProgress(batch, update);
+        return 0;
+    }
+
+    private void finishIngestions() throws RocksDBException {
+        for (Ingestion ingestion : ingestions) {
+            buffer.write(ingestion::finish);
+        }
+        ingestions.clear();
     }
 
     @Override
@@ -508,41 +557,6 @@ final class RocksDbStorage implements CommittedStorage {
         } finally {
             withoutLog.close();
             lock.close();
-        }
-    }
-
-    /** Adds one store's changes to a batch, and counts them. */
-    private static final class BatchRows implements StoreUpdate.Receiver {
-        private final WriteBatch batch;
-        private final RocksDbStore store;
-        private long all;
-        private long added;
-
-        BatchRows(WriteBatch batch, RocksDbStore store) {
-            this.batch = batch;
-            this.store = store;
-        }
-
-        @Override
-        public void acceptNew(Bytes key, byte @Nullable [] value) {
-            added++;
-            accept(key, value);
-        }
-
-        @Override
-        public void accept(Bytes key, byte @Nullable [] value) {
-            all++;
-            store.countWritten(key.get().length + (value == null ? 0 : value.length));
-            try {
-                if (value == null) {
-                    batch.delete(store.family(), key.get());
-                } else {
-                    store.gaps().put(key);
-                    batch.put(store.family(), key.get(), value);
-                }
-            } catch (RocksDBException e) {
-                throw store.failed("prepare a commit", e);
-            }
         }
     }
 }

@@ -7,6 +7,7 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -76,8 +77,11 @@ final class RocksDbStore implements CommittedStore {
         gaps.clear();
     }
 
-    void countWritten(int bytes) {
-        bytesWritten += bytes;
+    /** Passes on the rows of an update that is being written, and tells the gaps, the metrics and the compaction of them. */
+    void passRows(StoreUpdate update, StoreUpdate.Receiver target) {
+        var rows = new NotedRows(target);
+        update.changes().forEach(rows);
+        compaction.written(rows.added, rows.all - rows.added, update.dropped().isPresent());
     }
 
     ColumnFamilyHandle family() {
@@ -172,5 +176,31 @@ final class RocksDbStore implements CommittedStore {
         return new ProcessorStateException(
                 "store " + name + " in " + database.getName() + ": cannot " + action + ": " + cause.getMessage(),
                 cause);
+    }
+
+    private final class NotedRows implements StoreUpdate.Receiver {
+        private final StoreUpdate.Receiver target;
+        private long all;
+        private long added;
+
+        NotedRows(StoreUpdate.Receiver target) {
+            this.target = target;
+        }
+
+        @Override
+        public void acceptNew(Bytes key, byte @Nullable [] value) {
+            added++;
+            accept(key, value);
+        }
+
+        @Override
+        public void accept(Bytes key, byte @Nullable [] value) {
+            all++;
+            bytesWritten += key.get().length + (value == null ? 0 : value.length);
+            if (value != null) {
+                gaps.put(key);
+            }
+            target.accept(key, value);
+        }
     }
 }

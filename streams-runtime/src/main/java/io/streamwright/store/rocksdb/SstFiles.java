@@ -28,13 +28,13 @@ import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** RocksDB's external SST files, with the default compression, index and filter of a store. */
+/** RocksDB's external SST files. Those of snapshots have the default compression, index and filter of a store. */
 final class SstFiles implements TableFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SstFiles.class);
 
     @Override
     public Writer create(Path file) throws IOException {
-        var writer = new SstWriter(file);
+        var writer = new SstWriter(file, options());
         try {
             writer.sst.open(file.toString());
             return writer;
@@ -62,9 +62,9 @@ final class SstFiles implements TableFiles {
     }
 
     /** Writes and syncs a file of changes with ascending keys. No file remains if there are none, or if that fails. */
-    static void write(Path file, StoreUpdate.Changes changes) throws RocksDBException {
+    static void write(Path file, ColumnFamilyOptions family, StoreUpdate.Changes changes) throws RocksDBException {
         boolean isWhole = false;
-        try (var writer = new SstWriter(file)) {
+        try (var writer = new SstWriter(file, options(family))) {
             writer.sst.open(file.toString());
             changes.forEach(writer::change);
             if (writer.changes > 0) {
@@ -104,22 +104,29 @@ final class SstFiles implements TableFiles {
     }
 
     private static Options options() {
-        try (var database = new DBOptions();
-                ColumnFamilyOptions family = RocksDbSettings.columnFamily(FlushLimits.DEFAULT.writeBufferBytes())) {
+        try (ColumnFamilyOptions family = RocksDbSettings.columnFamily(FlushLimits.DEFAULT.writeBufferBytes())) {
+            return options(family);
+        }
+    }
+
+    private static Options options(ColumnFamilyOptions family) {
+        try (var database = new DBOptions()) {
             return new Options(database, family);
         }
     }
 
     private static final class SstWriter implements Writer {
         private final Path file;
-        private final Options options = options();
+        private final Options options;
         private final EnvOptions environment = new EnvOptions();
-        private final SstFileWriter sst = new SstFileWriter(environment, options);
+        private final SstFileWriter sst;
 
         private long changes;
 
-        SstWriter(Path file) {
+        SstWriter(Path file, Options options) {
             this.file = file;
+            this.options = options;
+            this.sst = new SstFileWriter(environment, options);
         }
 
         @Override

@@ -64,8 +64,11 @@ public final class CommitInFlight {
         return hasSucceeded;
     }
 
+    /** Returns writes that stay readable. Needs the lock under which the commit is applied. */
     Optional<Writes> writesTo(String store) {
-        return Optional.ofNullable(writes.get(store));
+        Optional<Writes> found = Optional.ofNullable(writes.get(store));
+        found.ifPresent(Writes::keep);
+        return found;
     }
 
     Map<TopicPartition, Long> consumed() {
@@ -88,6 +91,9 @@ public final class CommitInFlight {
 
     /** The writes to one store. Thread-safe. */
     public interface Writes {
+        /** Keeps the memory of these writes from being reused after their commit. */
+        void keep();
+
         boolean touch(Bytes key);
 
         boolean touch(KeyRange range);

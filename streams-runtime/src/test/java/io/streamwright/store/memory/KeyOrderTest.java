@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KeyOrderTest {
     private static final byte[] DIGITS = {0, 1, (byte) 0x80, (byte) 0xFF};
 
-    private final List<byte[]> keysById = new ArrayList<>();
-    private final KeyOrder order = new KeyOrder(keysById::get);
+    private final EntryArena arena = new EntryArena();
+    private final KeyOrder order = new KeyOrder(arena);
     private final NavigableMap<Bytes, Integer> expected = new TreeMap<>();
 
     /** The prefix moves the bytes that differ into, between and behind the heads that the index compares first. */
@@ -27,9 +27,9 @@ final class KeyOrderTest {
         for (int step = 1; step <= 6_000; step++) {
             Bytes key = randomKey(random, prefixBytes);
             if (!expected.containsKey(key)) {
-                keysById.add(key.get());
-                order.insert(key.get(), keysById.size() - 1);
-                expected.put(key, keysById.size() - 1);
+                int address = arena.append(key.get(), null);
+                order.insert(key.get(), address);
+                expected.put(key, address);
             }
             if (step % 1_000 == 0) { // enough to empty whole blocks
                 expected.tailMap(key).keySet().stream().limit(200).toList().forEach(this::remove);

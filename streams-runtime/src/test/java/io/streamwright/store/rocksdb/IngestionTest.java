@@ -11,14 +11,10 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
@@ -88,13 +84,7 @@ final class IngestionTest {
     }
 
     private void crashInto(String name) {
-        try (Stream<Path> files = Files.list(database("live"))) {
-            for (Path file : files.filter(entry -> !entry.endsWith("LOCK")).toList()) { // unreadable on Windows
-                Files.copy(file, Files.createDirectories(database(name)).resolve(file.getFileName()));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        CrashCopy.of(database("live"), database(name));
     }
 
     private String contentAfterRestart(String name) {

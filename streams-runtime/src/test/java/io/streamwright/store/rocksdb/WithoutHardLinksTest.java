@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 
 /** Each use of hard links, in a process whose {@code link} fails as on many network and container volumes. */
@@ -76,7 +77,9 @@ final class WithoutHardLinksTest {
             assertThat(directory.resolve("rocksdb")).isDirectoryNotContaining("glob:**.ingesting");
 
             Path table = directory.resolve("table");
-            SstFiles.write(table, rows -> rows.accept(KEY, new byte[] {2}));
+            try (var family = new ColumnFamilyOptions()) {
+                SstFiles.write(table, family, rows -> rows.accept(KEY, new byte[] {2}));
+            }
             storage.reset("rows");
             storage.prepareLoad(List.of(table)).into("rows", 2, new Checkpoint(Uuid.ONE_UUID, 0, 2));
             assertThat(storage.store("rows").get(KEY)).containsExactly(2);

@@ -1,0 +1,173 @@
+package io.streamwright.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.primitives.Ints;
+import io.streamwright.loop.Owner;
+import io.streamwright.store.committed.InMemoryStorage;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.view.CurrentRecord;
+import io.streamwright.topology.UndoLog;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uncommitted writes agree with a map, while their memory is overwritten and reused, and iterators stay open. */
+final class OverlayModelTest {
+    private static final String STORE = "store";
+    private static final int KEYS = 300;
+
+    private final InMemoryStorage storage = new InMemoryStorage();
+    private final UndoLog undo = new UndoLog();
+    private final TransactionalStore store = new TransactionalStore(
+            STORE,
+            new Owner(STORE),
+            storage.store(STORE),
+            new CurrentRecord() {
+                @Override
+                public long timestamp() {
+                    return timestamp;
+                }
+
+                @Override
+                public UndoLog undoLog() {
+                    return undo;
+                }
+            },
+            Map::of);
+
+    private final List<Runnable> checksOfOpenIterators = new ArrayList<>();
+    private NavigableMap<Bytes, Bytes> committed = new TreeMap<>();
+    private NavigableMap<Bytes, Bytes> sealed;
+    private NavigableMap<Bytes, Bytes> current = new TreeMap<>();
+
+    /** The timestamps of the open transaction's writes, in the order of the last ones. */
+    private Map<Bytes, Long> written = new LinkedHashMap<>();
+
+    private long timestamp;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void randomSteps_agreeWithAMap(int seed) {
+        Random random = new Random(seed);
+        for (int step = 0; step < 400; step++) {
+            switch (random.nextInt(12)) {
+                case 0 -> openIterator(random);
+                case 1, 2 -> finishIterators();
+                case 3 -> writeAndUndo(random);
+                case 4, 5, 6 -> sealOrCommit();
+                case 7 -> {
+                    if (random.nextInt(4) == 0) {
+                        rollBack();
+                    }
+                }
+                default -> write(random, random.nextInt(KEYS));
+            }
+            Bytes key = key(random.nextInt(KEYS));
+            assertThat(Bytes.wrap(store.get(key))).isEqualTo(current.get(key));
+        }
+        openIterator(random);
+        finishIterators();
+    }
+
+    @Test
+    void valueChangesItsLengthWithEachWrite_takesBoundedMemory() {
+        for (int write = 0; write < 100_000; write++) {
+            store.put(key(write % 3), new byte[write % 1_000]);
+        }
+
+        assertThat(store.uncommittedBytes()).isLessThan(40_000);
+    }
+
+    private void write(Random random, int count) {
+        for (int write = 0; write < count; write++) {
+            Bytes key = key(random.nextInt(KEYS));
+            byte[] value = new byte[random.nextInt(300) == 0 ? 70_000 : 300 * random.nextInt(8)];
+            Arrays.fill(value, (byte) ++timestamp);
+            if (random.nextInt(4) == 0) {
+                store.put(key, null);
+                current.remove(key);
+            } else {
+                store.put(key, value);
+                current.put(key, Bytes.wrap(value));
+            }
+            written.remove(key);
+            written.put(key, timestamp);
+        }
+    }
+
+    private void writeAndUndo(Random random) {
+        var rows = new TreeMap<>(current);
+        var order = new LinkedHashMap<>(written);
+        undo.start();
+        write(random, 20);
+        if (random.nextBoolean()) {
+            openIterator(random);
+        }
+        write(random, 20);
+        assertThat(undo.rollBack()).isTrue();
+        undo.giveUp();
+        current = rows;
+        written = order;
+    }
+
+    private void openIterator(Random random) {
+        boolean forward = random.nextBoolean();
+        var expected = new TreeMap<>(forward ? current : current.descendingMap());
+        MergedIterator rows = store.iterate(KeyRange.ALL, forward);
+        checksOfOpenIterators.add(() -> {
+            try (rows) {
+                expected.forEach((key, value) -> {
+                    assertThat(rows.key()).isEqualTo(key);
+                    assertThat(Arrays.equals(rows.value(), value.get()))
+                            .as("value of %s", key)
+                            .isTrue();
+                    rows.advance();
+                });
+                assertThat(rows.isValid()).isFalse();
+            }
+        });
+    }
+
+    private void finishIterators() {
+        checksOfOpenIterators.forEach(Runnable::run);
+        checksOfOpenIterators.clear();
+    }
+
+    private void sealOrCommit() {
+        if (sealed == null) {
+            List<Map.Entry<Bytes, Long>> logged = new ArrayList<>();
+            store.open().forEachWrite(write -> logged.add(Map.entry(Bytes.wrap(write.key()), write.timestamp())));
+            assertThat(logged).isEqualTo(List.copyOf(written.entrySet()));
+            written.clear();
+            store.seal();
+            sealed = new TreeMap<>(current);
+        } else {
+            storage.write(List.of(new StoreUpdate(STORE, 0, store.committing())));
+            store.afterCommit();
+            committed = sealed;
+            sealed = null;
+        }
+    }
+
+    private void rollBack() {
+        store.rollback();
+        written.clear();
+        sealed = null;
+        current = new TreeMap<>(committed);
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.wrap(Ints.toByteArray(number));
+    }
+}
