@@ -12,9 +12,11 @@ import io.streamwright.store.window.WindowHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
@@ -71,8 +73,9 @@ record OpenStore(
             TopicPartition changelog = layout.changelog().orElseThrow();
             ValueLayout values = layout.valueLayout();
             Function<Overlay.Write, Header[]> headers = keys.headers(bytes, values);
+            Predicate<Overlay.Write> needless = keys.needless(bytes, values);
             changes.forEachWrite(write -> {
-                byte[] key = keys.changelogKey(write);
+                byte[] key = needless.test(write) ? null : keys.changelogKey(write);
                 if (key != null) {
                     writer.append(
                             changelog,
@@ -126,7 +129,9 @@ record OpenStore(
         OptionalLong endOffset = next > position ? OptionalLong.of(next + commitMarker) : OptionalLong.empty();
         Checkpoint checkpoint =
                 renews ? checkpoints.renewed(upToDateAtMs.getAsLong(), endOffset) : checkpoints.carried();
-        return bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes, checkpoint));
+        Optional<KeyRange> expired = keys.expiredRange(bytes);
+        StoreUpdate.Changes live = expired.map(changes::outside).orElse(changes);
+        return bytes.committing(new StoreUpdate(name(), next, expired, live, checkpoint));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.streamwright.store.committed.ValueLayout;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public interface StoreKeys {
 
     default long changelogTimestamp(Overlay.Write write, ValueLayout values) {
         return values.timestamp(write.value(), write.timestamp());
+    }
+
+    /** Returns which writes of the store's open transaction, which must be complete, no restore needs. Never all that have a changelog key. */
+    default Predicate<Overlay.Write> needless(TransactionalStore store, ValueLayout values) {
+        return write -> false;
     }
 
     /** Returns the changelog headers for each write of the store's open transaction, which must be complete. */

@@ -16,9 +16,11 @@ import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Bytes;
@@ -92,6 +94,43 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
             return header().newestMs() >= 0 ? header().newestMs() : Math.max(0, write.timestamp());
         }
         return StoreKeys.super.changelogTimestamp(write, values);
+    }
+
+    /**
+     * A window is dead if the transaction has created it, and has then deleted it or let its segment expire. Neither the changelog nor
+     * the commit in flight has a value for it. But a restore takes the stream time from the records, so a dead window is logged if it
+     * is newer than all live ones.
+     */
+    @Override
+    public Predicate<Overlay.Write> needless(TransactionalStore store, ValueLayout values) {
+        WindowHeader before = WindowHeader.of(store.valueBeforeOpen(WindowHeader.KEY));
+        long earlierMs = (before == null ? layout.fresh() : before).observedMs();
+        long droppedMs = layout.droppedMs(header());
+        if (!store.open().hasHiddenDeletions() && droppedMs - 1 <= earlierMs) {
+            return write -> false;
+        }
+        Predicate<Overlay.Write> isDead =
+                write -> write.undoesInsert() || (timeOf(write) > earlierMs && timeOf(write) < droppedMs);
+        var times = new LongSummaryStatistics();
+        var timestamps = new LongSummaryStatistics();
+        store.open().forEachWrite(write -> {
+            if (isWindow(write) && !isDead.test(write)) {
+                times.accept(timeOf(write));
+                timestamps.accept(changelogTimestamp(write, values));
+            }
+        });
+        return write -> isWindow(write)
+                && isDead.test(write)
+                && timeOf(write) <= times.getMax()
+                && changelogTimestamp(write, values) <= timestamps.getMax();
+    }
+
+    private static boolean isWindow(Overlay.Write write) {
+        return !isEmitted(write) && !Arrays.equals(write.key(), WindowHeader.KEY.get());
+    }
+
+    private long timeOf(Overlay.Write write) {
+        return layout.spec().form().timeOf(write.key());
     }
 
     private static boolean isEmitted(Overlay.Write write) {
