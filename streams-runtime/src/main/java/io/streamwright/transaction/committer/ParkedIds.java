@@ -65,6 +65,9 @@ final class ParkedIds implements SteppedLoop {
     /** The ids under which an earlier run may still have an open transaction. */
     private final Set<String> unfenced = new HashSet<>();
 
+    /** No committer opens these, or the fence would abort its transaction. */
+    private Set<String> beingFenced = Set.of();
+
     private long earlierRunTimesOutMs;
 
     // Volatile: set by the first committer.
@@ -113,7 +116,7 @@ final class ParkedIds implements SteppedLoop {
         queue.wakeAllCommitters();
     }
 
-    /** Returns whether nothing is left to fence. A committer that opens one of these ids during the call may have to open it again. */
+    /** Returns whether nothing is left to fence. */
     private boolean fenceEarlierRun() {
         Set<String> left;
         synchronized (this) {
@@ -121,6 +124,7 @@ final class ParkedIds implements SteppedLoop {
                 unfenced.clear();
             }
             left = notParked(unfenced);
+            beingFenced = left;
         }
         try {
             if (!left.isEmpty()) {
@@ -133,6 +137,10 @@ final class ParkedIds implements SteppedLoop {
                 LOG.warn("transactions of an earlier run cannot be ended yet: {}", e.toString());
             }
             return false;
+        } finally {
+            synchronized (this) {
+                beingFenced = Set.of();
+            }
         }
         synchronized (this) {
             unfenced.clear();
@@ -142,7 +150,8 @@ final class ParkedIds implements SteppedLoop {
 
     /** Returns the id that a committer takes in place of its current one, or that one; empty if all are parked or taken. */
     private synchronized Optional<String> exchange(String current) {
-        Set<String> unusable = Sets.union(parked.keySet(), Sets.difference(taken, Set.of(current)));
+        Set<String> unusable =
+                Sets.union(Sets.union(parked.keySet(), beingFenced), Sets.difference(taken, Set.of(current)));
         Optional<String> usable = firstUsable(current, ids, unusable);
         usable.ifPresent(id -> {
             taken.remove(current);

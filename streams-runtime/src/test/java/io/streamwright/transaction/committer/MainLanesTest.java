@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -205,6 +206,38 @@ class MainLanesTest {
         runUntil(() -> !cluster.hasOpenTransactions());
 
         assertThat(cluster.partition(output).read(0, 200).records()).isEmpty();
+    }
+
+    @Test
+    void laneOpensWhileTheIdsOfAnEarlierRunAreFencedAgain_itTakesNoneOfThem() {
+        List<ProducerSource> lanes = new ArrayList<>();
+        List<Object> fenced = new ArrayList<>();
+        var member = new SteppedCommitters(
+                cluster,
+                "instance",
+                directory,
+                any -> any,
+                support -> Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
+                    if (method.equals("fence")) {
+                        fenced.add(arguments[0]);
+                        if (fenced.size() == 1) {
+                            throw new TimeoutException("no response");
+                        }
+                        lanes.get(2).open().close();
+                    }
+                    return call.get();
+                }),
+                topics -> topics);
+        var queue = new CommitQueue(
+                Gathering::new, new AppendCost(), MainLanes.Limits.UNDIVIDED, time::monotonicMs, List.of());
+        var ids = new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
+        IntStream.range(0, 3).forEach(committer -> lanes.add(ids.sequence(committer, () -> 3)));
+        lanes.get(0).closeTransactions();
+
+        long unused = ids.step(time.monotonicMs());
+
+        assertThat(fenced).hasSize(2);
+        assertThat(((Set<?>) fenced.get(1)).contains(lanes.get(2).toString())).isFalse();
     }
 
     @ParameterizedTest(name = "heap={0} MiB, direct={1} MiB")

@@ -33,6 +33,7 @@ final class SteppedCommitters {
             ErrorClassifier.standard(), context -> TransactionErrorResponse.retry(), 20_000, 3_000, 10, Jitter.NONE);
 
     final SimulatedClient client;
+    final CommitterResources resources;
     final Committers committers;
 
     private final SteppedLoops loops = new SteppedLoops();
@@ -53,7 +54,7 @@ final class SteppedCommitters {
         clock = cluster.timeline();
         var settings = new CommitterSettings(
                 "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), 1 << 20, directory, ERRORS);
-        var resources = new CommitterResources(
+        resources = new CommitterResources(
                 supports.apply(client),
                 topics.apply(client.topics()),
                 members.apply(client.join(MemberOptions.of("app"), new WithoutTasks())),
