@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over a store's uncommitted changes merged with its committed entries, as of the iterator's creation.
  *
- * <p>The changes are a copy. Committed entries come from the backend, or from memory after {@link #detach}.
+ * <p>The values of the changes are in their overlays until {@link #copyChanges}. Committed entries come from the backend, or from memory after {@link #detach}.
  *
  * <p>A processor may pass it to one other thread. Calls of the backend hold the monitor, because reading a closed storage would crash the JVM.
  */
@@ -30,6 +30,9 @@ final class MergedIterator implements StoreIterator {
 
     // Volatile: changed under the monitor, read without.
     private volatile boolean closed;
+
+    /** Used by the store's thread only. */
+    boolean hasCopiedChanges;
 
     // For the metrics of OpenIterators.
     long timerStart;
@@ -125,6 +128,14 @@ final class MergedIterator implements StoreIterator {
         Entry taken = new Entry(committed.key(), committed.value());
         committed.advance();
         return taken;
+    }
+
+    /** Copies the values of the remaining changes, so that the overlays may reuse their memory. */
+    synchronized void copyChanges() {
+        hasCopiedChanges = true;
+        for (int index = nextChange; index < changes.size(); index++) {
+            changes.set(index, changes.get(index).copy());
+        }
     }
 
     /** Copies the remaining committed entries, so that later commits do not affect this iterator. */

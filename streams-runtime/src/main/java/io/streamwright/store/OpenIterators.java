@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import com.google.common.collect.Lists;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.SampledTimer;
@@ -73,6 +74,19 @@ final class OpenIterators {
 
     void forEach(Consumer<MergedIterator> action) {
         all().forEach(action);
+    }
+
+    /** Makes the iterators copy their uncommitted values. Each does so once, so this stops at the newest one that has. */
+    void copyChanges() {
+        if (count > 0) {
+            withoutCopies().forEach(MergedIterator::copyChanges);
+        }
+    }
+
+    private synchronized List<MergedIterator> withoutCopies() {
+        return Lists.reverse(open).stream()
+                .takeWhile(iterator -> !iterator.hasCopiedChanges)
+                .toList();
     }
 
     private synchronized List<MergedIterator> all() {

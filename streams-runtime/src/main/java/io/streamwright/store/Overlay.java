@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -28,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Buffers one transaction's writes to one store, keeping the last write of each key. They outlive several garbage collections, so they are
  * copied into pooled chunks.
  *
- * <p><b>Rule: bytes are overwritten or recycled only if no iterator and no query can read them.</b> Otherwise a new value goes elsewhere,
- * and the chunks are left to the collector.
+ * <p><b>Rule: no iterator and no query reads bytes that are overwritten or recycled.</b> Open iterators copy their values beforehand. Queries
+ * run on other threads, so chunks that they have seen are left to the collector.
  *
  * <p>Confined to the task's thread, except for {@link SealedWrites}.
  */
@@ -44,7 +43,7 @@ public final class Overlay implements StoreUpdate.Changes {
     /** It lacks the deletions that were {@linkplain #hideDeletion hidden}. */
     private final ScanIndex scans;
 
-    private final BooleanSupplier hasOpenIterators;
+    private final Runnable detachIterators;
 
     /** By id, for the few writes that have any. */
     private final Map<Integer, Header[]> headersOfDeletions = new HashMap<>();
@@ -53,7 +52,7 @@ public final class Overlay implements StoreUpdate.Changes {
     private int hidden;
     private boolean frozen;
 
-    /** Whether a slice was taken since the store last had no open iterator. */
+    /** Whether a slice was taken since the iterators last copied their values. */
     private boolean isSliced;
 
     // Volatile: set by queries.
@@ -62,14 +61,14 @@ public final class Overlay implements StoreUpdate.Changes {
     /**
      * Creates an empty overlay.
      *
-     * @param hasOpenIterators whether any iterator of the store is open
+     * @param detachIterators makes the open iterators copy the values of their slices
      */
-    Overlay(BooleanSupplier hasOpenIterators) {
-        this(hasOpenIterators, 0, 0);
+    Overlay(Runnable detachIterators) {
+        this(detachIterators, 0, 0);
     }
 
-    private Overlay(BooleanSupplier hasOpenIterators, int expectedKeys, long expectedBytes) {
-        this.hasOpenIterators = hasOpenIterators;
+    private Overlay(Runnable detachIterators, int expectedKeys, long expectedBytes) {
+        this.detachIterators = detachIterators;
         writes = new PackedWrites(expectedBytes);
         arena = writes.arena;
         slots = new HashSlots(expectedKeys);
@@ -78,7 +77,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Returns an empty overlay that expects as many writes. */
     Overlay next() {
-        return new Overlay(hasOpenIterators, size(), writes.bytes());
+        return new Overlay(detachIterators, size(), writes.bytes());
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
@@ -124,7 +123,7 @@ public final class Overlay implements StoreUpdate.Changes {
             slots.set(slot, hash, id);
             scans.added(key.get(), id);
         } else {
-            writes.setValue(id, value, !isRead());
+            setValue(id, value);
             setHidden(id, false);
         }
         lastSerial += lastSerial < Integer.MAX_VALUE ? 1 : 0; // later writes keep the order of their first ones
@@ -132,9 +131,18 @@ public final class Overlay implements StoreUpdate.Changes {
         setHeaders(id, value == null ? headersOfDeletion : LogRecord.NO_HEADERS);
     }
 
-    private boolean isRead() {
-        isSliced = isSliced && hasOpenIterators.getAsBoolean();
-        return isSliced;
+    private void setValue(int id, byte @Nullable [] value) {
+        if (value != null) {
+            endSlices();
+        }
+        writes.setValue(id, value);
+    }
+
+    private void endSlices() {
+        if (isSliced) {
+            detachIterators.run();
+            isSliced = false;
+        }
     }
 
     private void setHeaders(int id, Header[] headers) {
@@ -179,7 +187,7 @@ public final class Overlay implements StoreUpdate.Changes {
         Header[] headers = headersOf(id);
         boolean wasHidden = writes.isHidden(id);
         return () -> {
-            writes.setValue(id, value, !isRead());
+            setValue(id, value);
             writes.setOrigin(id, timestamp, serial);
             setHeaders(id, headers);
             setHidden(id, wasHidden);
@@ -326,7 +334,7 @@ public final class Overlay implements StoreUpdate.Changes {
         return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
 
-    /** Returns the writes in a range, in iteration order. They stay as they are while an iterator is open. Linear in their number. */
+    /** Returns the writes in a range, in iteration order, for an iterator of the store. Linear in their number. */
     List<Change> slice(KeyRange range, boolean forward) {
         return slice(range, null, forward);
     }
@@ -354,7 +362,8 @@ public final class Overlay implements StoreUpdate.Changes {
     /** Gives the memory to later transactions. Only {@link #bytes} may be called afterwards. */
     void recycle() {
         scans.forget();
-        if (!isQueried && !isRead()) {
+        if (!isQueried) {
+            endSlices();
             slots.recycle();
             arena.recycle();
         }
@@ -368,6 +377,11 @@ public final class Overlay implements StoreUpdate.Changes {
     public record Change(Bytes key, byte @Nullable [] bytes, int start, int length) {
         Change(Bytes key, byte[] value) {
             this(key, value, 0, value.length);
+        }
+
+        /** Returns the same change, with an array of its own. */
+        Change copy() {
+            return new Change(key, value(), 0, length);
         }
 
         /** Returns a copy of the value; null for a deletion. */

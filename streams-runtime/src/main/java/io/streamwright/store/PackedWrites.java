@@ -50,23 +50,19 @@ final class PackedWrites {
         bytes += key.length + room;
         setHidden(id, false);
         setInt(id, HOLDER, id);
-        setValue(id, value, true);
+        setValue(id, value);
         return id;
     }
 
-    /**
-     * Replaces the value of a write.
-     *
-     * @param mayOverwrite false if a {@link #change} may still read an earlier value
-     */
-    void setValue(int id, byte @Nullable [] value, boolean mayOverwrite) {
+    /** Replaces the value of a write. Unless this is a deletion, any earlier {@link #change} becomes invalid. */
+    void setValue(int id, byte @Nullable [] value) {
         if (value != null) {
             int holder = getInt(id, HOLDER);
-            if (!mayOverwrite || value.length > roomOf(holder)) {
+            if (value.length > roomOf(holder)) {
                 int former = holder;
                 holder = holderFor(value.length);
                 setInt(id, HOLDER, holder);
-                if (mayOverwrite && former != id) {
+                if (former != id) {
                     setInt(former, HOLDER, unused.getOrDefault(roomOf(former), EntryArena.NONE));
                     unused.put(roomOf(former), former);
                 }

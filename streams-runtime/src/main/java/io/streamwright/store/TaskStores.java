@@ -561,7 +561,7 @@ public final class TaskStores implements AutoCloseable {
 
     /**
      * Writes the open transaction's changes to the changelogs: one record for each changed key, with its last value, in the
-     * order of the last writes. The stores refuse writes until {@link #seal} or {@link #rollback}.
+     * order of the last writes. Windows that are already dead are left out. The stores refuse writes until {@link #seal} or {@link #rollback}.
      */
     public void writeChanges(ChangelogWriter changelog) {
         owner.check();

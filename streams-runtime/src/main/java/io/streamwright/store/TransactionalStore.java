@@ -92,11 +92,7 @@ public class TransactionalStore implements StoreBytes {
 
         this.current = current;
         this.undo = current.undoLog();
-        this.open = new Overlay(this::hasOpenIterators);
-    }
-
-    private boolean hasOpenIterators() {
-        return iterators.count() > 0;
+        this.open = new Overlay(iterators::copyChanges);
     }
 
     @Override
@@ -403,7 +399,7 @@ public class TransactionalStore implements StoreBytes {
     public Overlay takeWrites() {
         oftenKey = null;
         Overlay written = open;
-        open = new Overlay(this::hasOpenIterators);
+        open = new Overlay(iterators::copyChanges);
         return written;
     }
 
@@ -460,7 +456,7 @@ public class TransactionalStore implements StoreBytes {
         }
         generation++;
         oftenKey = null;
-        open = new Overlay(this::hasOpenIterators);
+        open = new Overlay(iterators::copyChanges);
         committing = null;
     }
 

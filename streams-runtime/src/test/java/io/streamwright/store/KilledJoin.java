@@ -1,10 +1,16 @@
 package io.streamwright.store;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +24,8 @@ final class KilledJoin {
     static final String COUNT = "count";
 
     static final int ROWS_PER_TRANSACTION = 3_000;
+
+    private static final int TRANSACTIONS_UNTIL_FILES = 7;
 
     private KilledJoin() {}
 
@@ -36,10 +44,17 @@ final class KilledJoin {
         return count == null ? 0 : Long.parseLong(count);
     }
 
-    /** Takes the directory. Prints a line for each transaction. */
+    /** Takes the directory. After some transactions, prints a line for each file that RocksDB creates or deletes. */
     public static void main(String[] arguments) {
-        TaskStores stores = setup(Path.of(arguments[0])).open();
-        for (long number = transactions(stores) + 1; ; number++) {
+        Path directory = Path.of(arguments[0]);
+        TaskStores stores = setup(directory).open();
+        long first = transactions(stores) + 1;
+        for (long number = first; ; number++) {
+            if (number == first + TRANSACTIONS_UNTIL_FILES) {
+                var watcher = new Thread(() -> printChanges(directory.resolve("0_1/rocksdb")));
+                watcher.setDaemon(true);
+                watcher.start();
+            }
             for (String side : SIDES) {
                 WindowStore<Integer, Long> rows = TaskSetup.store(stores, side);
                 for (int key = 0; key < ROWS_PER_TRANSACTION; key++) {
@@ -48,7 +63,17 @@ final class KilledJoin {
             }
             TaskSetup.<KeyValueStore<String, String>>store(stores, COUNT).put(COUNT, Long.toString(number));
             TaskSetup.commit(stores);
-            System.out.println(number);
+        }
+    }
+
+    private static void printChanges(Path database) {
+        try (WatchService watcher = database.getFileSystem().newWatchService()) {
+            WatchKey files = database.register(watcher, ENTRY_CREATE, ENTRY_DELETE);
+            while (files.reset()) {
+                watcher.take().pollEvents().forEach(change -> System.out.println(change.context()));
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A task that is killed while it ingests files keeps all of its stores and positions at one commit. */
 @Tag("process")
 final class KilledJoinTest {
-    private static final int KILLS = LongRuns.choose(2, 20);
+    private static final int KILLS = LongRuns.choose(3, 20);
 
     @TempDir
     private Path directory;
@@ -25,7 +25,7 @@ final class KilledJoinTest {
         Random random = new Random(47);
         for (int kill = 0; kill < KILLS; kill++) {
             JavaProcess.start(directory.resolve("process"), KilledJoin.class, directory.toString())
-                    .killAfter(8 + random.nextInt(5));
+                    .killAfter(1 + random.nextInt(15));
 
             try (TaskStores stores = KilledJoin.setup(directory).open()) {
                 long transactions = KilledJoin.transactions(stores);

@@ -89,6 +89,28 @@ final class OverlayModelTest {
         assertThat(store.uncommittedBytes()).isLessThan(40_000);
     }
 
+    @Test
+    void rowsAreOverwrittenUnderOpenIterators_takeBoundedMemory() {
+        store.put(key(0), new byte[1_000]);
+        store.put(key(1), new byte[1_000]);
+
+        try (MergedIterator outer = store.iterate(KeyRange.ALL, true)) {
+            for (int record = 0; record < 1_000; record++) {
+                try (MergedIterator rows = store.iterate(KeyRange.ALL, true)) {
+                    for (; rows.isValid(); rows.advance()) {
+                        byte[] value = rows.value();
+                        value[0]++;
+                        store.put(rows.key(), value);
+                    }
+                }
+            }
+            outer.advance();
+            assertThat(outer.value()).containsOnly(0);
+        }
+
+        assertThat(store.uncommittedBytes()).isLessThan(3_000);
+    }
+
     private void write(Random random, int count) {
         for (int write = 0; write < count; write++) {
             Bytes key = key(random.nextInt(KEYS));

@@ -55,7 +55,7 @@ final class Coverage {
         completeFrom = key;
     }
 
-    /** See {@link io.streamwright.store.committed.CommittedStore#noteNewest}. Any later row comes through memory. */
+    /** See {@link io.streamwright.store.committed.CommittedStore#noteNewest}. Any later row comes through memory. So after a restart, scans read the disk until they begin after that time. */
     void noteNewest(long newestMs, int newSuffixBytes) {
         suffixBytes = newSuffixBytes;
         completeAfterMs = Math.min(completeAfterMs, newestMs);

@@ -509,7 +509,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             this.fromMs = fromMs;
             this.forward = forward;
             this.rest = range;
-            refill(range, windows == null ? FIRST_SCAN_ENTRIES : MAX_SCAN_ENTRIES); // a join reads all of its matches
+            refill(range, FIRST_SCAN_ENTRIES);
         }
 
         private void refill(KeyRange range, int maxEntries) {

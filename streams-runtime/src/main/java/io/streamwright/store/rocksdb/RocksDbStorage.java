@@ -307,10 +307,7 @@ final class RocksDbStorage implements CommittedStorage {
     @Override
     public void write(List<StoreUpdate> updates) {
         try (WriteBatch batch = new WriteBatch(expectedBatchBytes)) {
-            if (!ingestions.isEmpty()) {
-                flush(true); // the failed attempt may have left its intents in a memtable
-                finishIngestions();
-            }
+            recoverFailedIngestions();
             long fileBytes = 0;
             for (StoreUpdate update : updates) {
                 fileBytes += add(update, batch);
@@ -321,7 +318,10 @@ final class RocksDbStorage implements CommittedStorage {
                 buffer.write(() -> families.database().write(withoutLog, batch));
             } else {
                 buffer.change(() -> Ingestion.commit(families, withoutLog, batch));
-                finishIngestions();
+                for (Ingestion ingestion : ingestions) {
+                    buffer.write(ingestion::finish);
+                }
+                ingestions.clear();
             }
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
@@ -373,11 +373,15 @@ final class RocksDbStorage implements CommittedStorage {
         return 0;
     }
 
-    private void finishIngestions() throws RocksDBException {
-        for (Ingestion ingestion : ingestions) {
-            buffer.write(ingestion::finish);
+    /** Completes the files of a failed attempt if their intents were written, and deletes them otherwise. */
+    private void recoverFailedIngestions() throws RocksDBException {
+        if (!ingestions.isEmpty()) {
+            flush(true); // the intents may still be in a memtable
+            for (Ingestion failed : ingestions) {
+                buffer.write(failed::recover);
+            }
+            ingestions.clear();
         }
-        ingestions.clear();
     }
 
     @Override

@@ -57,6 +57,7 @@ final class RowsAsFilesTest {
                     .hasMessage("failed");
             crashInto("failed");
             storage.write(batch(3, () -> {}));
+            assertThat(database("live")).isDirectoryNotContaining("glob:**.ingesting");
         }
 
         assertIsAt(2, "failed");
