@@ -10,6 +10,7 @@ module io.streamwright {
     // kafka-clients is an automatic module and cannot declare these.
     requires com.github.luben.zstd_jni;
     requires java.management;
+    requires static jdk.management;
     requires java.naming;
     requires java.security.jgss;
     requires java.security.sasl;

@@ -1,5 +1,7 @@
 package io.streamwright.bytes;
 
+import java.util.OptionalLong;
+
 /**
  * The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists them.
  *
@@ -51,6 +53,17 @@ public enum HeapShare {
 
     private static final long LARGE_HEAP_BYTES = 512L << 20;
 
+    /** Leaves a margin for bursts. */
+    private static final double USABLE_PART = 0.9;
+
+    /** The shares fill over half of their heap, and the serial collector grows it to 2.5 times the live bytes. */
+    private static final double PLANNED_PART = 0.7;
+
+    /** What the JVM and the smallest cache of RocksDB need. */
+    private static final long BYTES_BESIDE_HEAP = 224L << 20;
+
+    private static final int TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE = 4;
+
     private final int divisor;
     private final long maxBytes;
 
@@ -65,7 +78,24 @@ public enum HeapShare {
 
     /** Returns the limit in this process. */
     public long bytes() {
-        return of(Runtime.getRuntime().maxMemory());
+        return of(plannedHeapBytes());
+    }
+
+    /** Returns the heap that the shares of this process divide. */
+    public static long plannedHeapBytes() {
+        return plannedHeapBytes(ProcessMemory.TOTAL_BYTES, Runtime.getRuntime().maxMemory());
+    }
+
+    /**
+     * Returns the heap for which to size the shares. If the whole heap does not fit into the container, that is so little that the collector
+     * has no reason to grow it beyond what fits.
+     */
+    public static long plannedHeapBytes(OptionalLong totalBytes, long maxHeapBytes) {
+        long total = totalBytes.orElse(Long.MAX_VALUE);
+        long fittingBytes = (long) (USABLE_PART * total) - BYTES_BESIDE_HEAP;
+        return maxHeapBytes <= Math.max(fittingBytes, total / TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE)
+                ? maxHeapBytes
+                : Math.max((long) (PLANNED_PART * fittingBytes), total / TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE);
     }
 
     public long of(long heapBytes) {

@@ -2,10 +2,7 @@ package io.streamwright.loop;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
-import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.OperatingSystemMXBean;
-import com.sun.management.VMOption;
-import java.lang.management.ManagementFactory;
+import io.streamwright.bytes.ProcessMemory;
 import java.math.RoundingMode;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,39 +29,7 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
     private static final int SPARE_BYTES_PER_CACHE_BYTE = 6;
 
     public static final MemoryBudget PROCESS =
-            new MemoryBudget(totalOfProcess(), Runtime.getRuntime().maxMemory());
-
-    /** In a container, the JVM reports the container's limit. */
-    private static OptionalLong totalOfProcess() {
-        if (!hasManagement()
-                || !(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
-            return OptionalLong.empty();
-        }
-        return OptionalLong.of(
-                Math.min(system.getTotalMemorySize(), givenOption("MaxRAM").orElse(Long.MAX_VALUE)));
-    }
-
-    /** Returns this process's limit of direct buffers, which by default is that of the heap. */
-    public static long directBytesOfProcess() {
-        Optional<Long> given = hasManagement() ? givenOption("MaxDirectMemorySize") : Optional.empty();
-        return given.orElse(Runtime.getRuntime().maxMemory());
-    }
-
-    /** jlink can leave the module out. */
-    private static boolean hasManagement() {
-        return ModuleLayer.boot().findModule("jdk.management").isPresent();
-    }
-
-    private static Optional<Long> givenOption(String name) {
-        try {
-            return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
-                    .map(jvm -> jvm.getVMOption(name))
-                    .filter(option -> option.getOrigin() != VMOption.Origin.DEFAULT)
-                    .map(option -> Long.valueOf(option.getValue()));
-        } catch (IllegalArgumentException jvmWithoutThatOption) {
-            return Optional.empty();
-        }
-    }
+            new MemoryBudget(ProcessMemory.TOTAL_BYTES, Runtime.getRuntime().maxMemory());
 
     /** Returns the size of the stores' block cache, which covers data blocks, indexes, filters and write buffers. */
     public long rocksDbCacheBytes() {

@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import com.google.common.base.Suppliers;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.KafkaClientSupplier;
+import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.CompressorSize;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
@@ -261,7 +262,7 @@ final class KafkaLogClient implements LogClient {
         OptionalInt partitions = limits.partitionsOf(options.load());
 
         ProducerSizing sizing = new ProducerSizing(
-                Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
+                HeapShare.plannedHeapBytes(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
         AclFailures acls = AclFailures.of(config);
         Producer<byte[], byte[]> producer = clients.getProducer(config);

@@ -8,9 +8,9 @@ import com.google.common.primitives.Ints;
 import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.HeapShare;
+import io.streamwright.bytes.ProcessMemory;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.loop.MemoryBudget;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,7 +98,7 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
     }
 
     KafkaLogSettings(String address, Map<String, ?> config) {
-        this(address, config, MemoryBudget.directBytesOfProcess());
+        this(address, config, ProcessMemory.directBytes());
     }
 
     DirectMemory directMemory() {
@@ -186,7 +186,7 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         String records = ConsumerConfig.MAX_POLL_RECORDS_CONFIG;
         return PollLimits.of(
                 options,
-                Runtime.getRuntime().maxMemory(),
+                HeapShare.plannedHeapBytes(),
                 configured.get(records) == null
                         ? OptionalInt.empty()
                         : OptionalInt.of(Ints.saturatedCast(number(configured, records, 0))),
