@@ -202,6 +202,7 @@ public final class SimulatedInstance {
     public void requestClose() {
         isClosing = true;
         if (hasStarted()) {
+            failures.beginClosing();
             process.app().requestClose();
         }
     }

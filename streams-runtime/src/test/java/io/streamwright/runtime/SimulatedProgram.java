@@ -77,6 +77,7 @@ record SimulatedProgram(Blueprint blueprint, StreamsConfig config, Clock clock) 
     /** Keeps the first failure for which an instance would stop. */
     static final class Failures implements Supervisor {
         private RuntimeException first;
+        private boolean isClosing;
 
         @Override
         public boolean shouldRetry(RuntimeException failure) {
@@ -94,7 +95,12 @@ record SimulatedProgram(Blueprint blueprint, StreamsConfig config, Clock clock) 
         /** Allows no thread for standby tasks, which would not be a simulated one. */
         @Override
         public boolean tryAddThread(String name) {
-            return name.contains("-worker-");
+            return name.contains("-worker-") && !isClosing;
+        }
+
+        /** Allows no further threads, as the real life cycle does, since nobody would ask them to close. */
+        void beginClosing() {
+            isClosing = true;
         }
 
         Optional<RuntimeException> first() {
