@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.errors.InvalidStateStoreException;
-import io.streamwright.store.Overlay.Change;
+import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.view.StoreIterator;

@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.KeyWindows;
@@ -112,7 +113,7 @@ public final class Overlay implements StoreUpdate.Changes {
      * Buffers a write as the transaction's most recent one, replacing any earlier write of the key.
      *
      * @param value null for a deletion
-     * @param headersOfDeletion the headers for the changelog tombstone, if this is a deletion
+     * @param headersOfDeletion see {@link Write}
      */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
@@ -128,7 +129,7 @@ public final class Overlay implements StoreUpdate.Changes {
         }
         lastSerial += lastSerial < Integer.MAX_VALUE ? 1 : 0; // later writes keep the order of their first ones
         writes.setOrigin(id, timestamp, lastSerial);
-        setHeaders(id, value == null ? headersOfDeletion : LogRecord.NO_HEADERS);
+        setHeaders(id, headersOfDeletion);
     }
 
     private void setValue(int id, byte @Nullable [] value) {
@@ -370,32 +371,11 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     /**
-     * A serialized key and its new value.
-     *
-     * @param bytes the array that has the value; null for a deletion
-     */
-    public record Change(Bytes key, byte @Nullable [] bytes, int start, int length) {
-        Change(Bytes key, byte[] value) {
-            this(key, value, 0, value.length);
-        }
-
-        /** Returns the same change, with an array of its own. */
-        Change copy() {
-            return new Change(key, value(), 0, length);
-        }
-
-        /** Returns a copy of the value; null for a deletion. */
-        public byte @Nullable [] value() {
-            return bytes == null ? null : Arrays.copyOfRange(bytes, start, start + length);
-        }
-    }
-
-    /**
      * A copy of a transaction's last write of one key.
      *
      * @param value null if the key was deleted
      * @param timestamp that of the record whose processing caused the write
-     * @param headersOfDeletion the headers for the changelog tombstone, if this is a deletion
+     * @param headersOfDeletion the headers for the changelog tombstone. A versioned store has them for all of its records
      * @param undoesInsert whether it is known to delete a key that only this transaction had written
      */
     public record Write(

@@ -91,10 +91,10 @@ final class PackedWrites {
     }
 
     /** Returns a write whose value is copied only when it is read. */
-    Overlay.Change change(int id, Bytes key) {
+    Change change(int id, Bytes key) {
         int holder = getInt(id, HOLDER);
         int length = getInt(id, LENGTH);
-        return new Overlay.Change(
+        return new Change(
                 key, length == DELETION ? null : arena.chunk(holder), arena.valueStart(holder) + ROOM, length);
     }
 
@@ -142,5 +142,26 @@ final class PackedWrites {
 
     private void setInt(int id, int field, int value) {
         KeyBytes.setInt(arena.chunk(id), arena.valueStart(id) + field, value);
+    }
+
+    /**
+     * A serialized key and its new value.
+     *
+     * @param bytes the array that has the value; null for a deletion
+     */
+    record Change(Bytes key, byte @Nullable [] bytes, int start, int length) {
+        Change(Bytes key, byte[] value) {
+            this(key, value, 0, value.length);
+        }
+
+        /** Returns the same change, with an array of its own. */
+        Change copy() {
+            return new Change(key, value(), 0, length);
+        }
+
+        /** Returns a copy of the value; null for a deletion. */
+        byte @Nullable [] value() {
+            return bytes == null ? null : Arrays.copyOfRange(bytes, start, start + length);
+        }
     }
 }

@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
 import com.google.common.base.Suppliers;
-import io.streamwright.store.Overlay.Change;
+import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.KeyRange;

@@ -6,7 +6,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.StoreMeter;
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.Overlay.Change;
+import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.CopiedEntries;

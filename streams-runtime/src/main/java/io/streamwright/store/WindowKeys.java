@@ -158,7 +158,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     @Override
     public Optional<KeyRange> expiredRange(TransactionalStore store) {
         Overlay changes = store.committing();
-        Overlay.Change write = changes == null ? null : changes.find(WindowHeader.KEY);
+        PackedWrites.Change write = changes == null ? null : changes.find(WindowHeader.KEY);
         WindowHeader after = write == null ? null : WindowHeader.of(write.value());
         return after == null ? Optional.empty() : expiredRange(committed(store), after);
     }

@@ -71,7 +71,7 @@ final class OverlayScanTest {
 
     private List<Bytes> visited() {
         return store.open().slice(KeyRange.ALL, true).stream()
-                .map(Overlay.Change::key)
+                .map(PackedWrites.Change::key)
                 .toList();
     }
 
