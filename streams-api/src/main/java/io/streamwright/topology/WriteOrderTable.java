@@ -2,7 +2,6 @@ package io.streamwright.topology;
 
 import java.util.Arrays;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,9 +112,7 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
         for (int index = 0; index < count; index++) {
             sum += entries[ids[index]].id + lastWrites[ids[index]];
         }
-        for (int index = 0; index < count; index++) {
-            sum += entries[ids[index]].prefetchForLookUp();
-        }
+
         prefetchedSum = sum;
         return present;
     }
@@ -219,11 +216,6 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
         }
     }
 
-    /** Returns the entry that was written last; null if there is none. */
-    public @Nullable E latest() {
-        return size == 0 ? null : get(history[historyLength - 1]);
-    }
-
     /**
      * Visits the entries in the order that their last writes have at the time of this call. The action may write to the
      * table; it is not called for entries that it adds.
@@ -255,15 +247,6 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
         prefetchedSum = sum;
     }
 
-    public boolean anyMatch(Predicate<? super E> matches) {
-        for (int id = 0; id < size; id++) {
-            if (matches.test(get(id))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** The base class of entries. An entry belongs to one table at a time. */
     public abstract static class Entry {
         private final byte[] key;
@@ -283,14 +266,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
             return id;
         }
 
-        /** Does a {@link Prefetch} of the memory that a look-up of this entry will read. */
-        protected int prefetchForLookUp() {
-            return 0;
-        }
-
         /** Does a {@link Prefetch} of the memory that the action of {@link WriteOrderTable#forEach} will read. */
         protected int prefetchForAction() {
-            return prefetchForLookUp();
+            return 0;
         }
     }
 }

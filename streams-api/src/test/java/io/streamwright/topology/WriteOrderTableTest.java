@@ -20,7 +20,7 @@ final class WriteOrderTableTest {
     void emptyTable_hasNoEntries() {
         assertThat(table.prefetch(new int[] {0, -1})).containsExactly(false, false);
         assertThat(table.find(bytes(0), 0)).isNull();
-        assertThat(table.latest()).isNull();
+
         assertThat(inOrder()).isEmpty();
     }
 
@@ -47,8 +47,6 @@ final class WriteOrderTableTest {
 
             assertThat(inOrder()).isEqualTo(List.copyOf(expected));
             assertThat(table.size()).isEqualTo(expected.size());
-            assertThat(table.latest()).isSameAs(table.find(bytes(key), hash));
-            assertThat(table.anyMatch(entry -> entry.number == 3)).isEqualTo(expected.contains(3));
         }
     }
 
