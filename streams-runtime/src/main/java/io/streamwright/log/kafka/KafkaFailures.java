@@ -126,7 +126,7 @@ final class KafkaFailures {
     }
 
     /**
-     * Sends a request to every broker, and waits for the result. The admin client lists the brokers anew for it, but fails if its own
+     * Sends a request to every broker, and waits for the result. The admin client looks up the brokers for it, but fails if its own
      * metadata lacks one of them, as happens while a broker joins or leaves. It then updates that, so the request is repeated.
      *
      * @throws DisconnectException if the two lists keep differing
