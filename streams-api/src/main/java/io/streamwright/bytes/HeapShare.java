@@ -62,7 +62,8 @@ public enum HeapShare {
     /** What the JVM and the smallest cache of RocksDB need. */
     private static final long BYTES_BESIDE_HEAP = 224L << 20;
 
-    private static final int TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE = 4;
+    /** The default heap of a container of 512 MiB. Smaller shares would save little beside the JVM's own memory. */
+    private static final long MIN_PLANNED_BYTES = 128L << 20;
 
     private final int divisor;
     private final long maxBytes;
@@ -91,11 +92,10 @@ public enum HeapShare {
      * has no reason to grow it beyond what fits.
      */
     public static long plannedHeapBytes(OptionalLong totalBytes, long maxHeapBytes) {
-        long total = totalBytes.orElse(Long.MAX_VALUE);
-        long fittingBytes = (long) (USABLE_PART * total) - BYTES_BESIDE_HEAP;
-        return maxHeapBytes <= Math.max(fittingBytes, total / TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE)
+        long fittingBytes = (long) (USABLE_PART * totalBytes.orElse(Long.MAX_VALUE)) - BYTES_BESIDE_HEAP;
+        return maxHeapBytes <= fittingBytes
                 ? maxHeapBytes
-                : Math.max((long) (PLANNED_PART * fittingBytes), total / TOTAL_BYTES_PER_DEFAULT_HEAP_BYTE);
+                : Math.min(maxHeapBytes, Math.max(MIN_PLANNED_BYTES, (long) (PLANNED_PART * fittingBytes)));
     }
 
     public long of(long heapBytes) {

@@ -14,7 +14,7 @@ final class HeapShareTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"256, 128, 64", "512, 128, 128", "512, 384, 165", "1024, 768, 488", "4096, 3072, 3072"})
+    @CsvSource({"256, 96, 96", "320, 240, 128", "512, 128, 128", "512, 384, 165", "1024, 768, 488", "4096, 3072, 3072"})
     void heapLeavesTooLittleOfItsContainer_theSharesDivideWhatFits(long totalMib, long heapMib, long plannedMib) {
         assertThat(HeapShare.plannedHeapBytes(OptionalLong.of(totalMib << 20), heapMib << 20) >> 20)
                 .isEqualTo(plannedMib);
