@@ -1,5 +1,6 @@
 package io.streamwright.transaction.committer;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.streamwright.log.GroupCommitSupport;
@@ -44,6 +45,9 @@ final class ParkedIds implements SteppedLoop {
     private static final int OPENED_AT_START = 2;
 
     private static final int ADDED_IDS = 16;
+
+    /** Once lanes may open, so few ids are fenced at a time that each lane still finds one that the next run will end. */
+    private static final int FENCED_BESIDE_LANES = 8;
 
     private final CommitterResources shared;
     private final String instance;
@@ -108,7 +112,7 @@ final class ParkedIds implements SteppedLoop {
             earlierRunTimesOutMs =
                     shared.nowMs() + shared.settings().transactionTimeout().toMillis();
         }
-        boolean isFenced = fenceEarlierRun();
+        boolean isFenced = fenceEarlierRun(all.size());
         hasEndedEarlierRun = true;
         if (!isFenced) {
             wake.run();
@@ -117,19 +121,15 @@ final class ParkedIds implements SteppedLoop {
     }
 
     /** Returns whether nothing is left to fence. */
-    private boolean fenceEarlierRun() {
-        Set<String> left;
-        synchronized (this) {
-            if (shared.nowMs() >= earlierRunTimesOutMs) {
-                unfenced.clear();
-            }
-            left = notParked(unfenced);
-            beingFenced = left;
-        }
+    private boolean fenceEarlierRun(int idsPerCall) {
         try {
-            if (!left.isEmpty()) {
-                shared.support().fence(left, shared.settings().transactionTimeout());
+            for (Set<String> next = nextToFence(idsPerCall); !next.isEmpty(); next = nextToFence(idsPerCall)) {
+                shared.support().fence(next, shared.settings().transactionTimeout());
+                synchronized (this) {
+                    unfenced.removeAll(next);
+                }
             }
+            return true;
         } catch (RuntimeException e) {
             if (hasEndedEarlierRun) {
                 LOG.debug("transactions of an earlier run still cannot be ended", e);
@@ -142,10 +142,14 @@ final class ParkedIds implements SteppedLoop {
                 beingFenced = Set.of();
             }
         }
-        synchronized (this) {
+    }
+
+    private synchronized Set<String> nextToFence(int count) {
+        if (shared.nowMs() >= earlierRunTimesOutMs) {
             unfenced.clear();
         }
-        return true;
+        beingFenced = ImmutableSet.copyOf(Iterables.limit(notParked(unfenced), count));
+        return beingFenced;
     }
 
     /** Returns the id that a committer takes in place of its current one, or that one; empty if all are parked or taken. */
@@ -198,7 +202,7 @@ final class ParkedIds implements SteppedLoop {
 
     @Override
     public long step(long nowMs) {
-        boolean isFenced = !hasEndedEarlierRun || fenceEarlierRun();
+        boolean isFenced = !hasEndedEarlierRun || fenceEarlierRun(FENCED_BESIDE_LANES);
         Set<String> checked = snapshot().keySet();
         if (checked.isEmpty()) {
             reportDueMs = NEVER;

@@ -209,7 +209,7 @@ class MainLanesTest {
     }
 
     @Test
-    void laneOpensWhileTheIdsOfAnEarlierRunAreFencedAgain_itTakesNoneOfThem() {
+    void laneOpensWhileTheIdsOfAnEarlierRunAreFencedAgain_itTakesAnotherThatTheNextRunEnds() {
         List<ProducerSource> lanes = new ArrayList<>();
         List<Object> fenced = new ArrayList<>();
         var member = new SteppedCommitters(
@@ -223,7 +223,9 @@ class MainLanesTest {
                         if (fenced.size() == 1) {
                             throw new TimeoutException("no response");
                         }
-                        lanes.get(2).open().close();
+                        if (fenced.size() == 2) {
+                            lanes.get(2).open().close();
+                        }
                     }
                     return call.get();
                 }),
@@ -236,7 +238,8 @@ class MainLanesTest {
 
         long unused = ids.step(time.monotonicMs());
 
-        assertThat(fenced).hasSize(2);
+        assertThat(member.resources.settings().sharedIds("instance"))
+                .contains(lanes.get(2).toString());
         assertThat(((Set<?>) fenced.get(1)).contains(lanes.get(2).toString())).isFalse();
     }
 
