@@ -1,7 +1,5 @@
 package io.streamwright.topology;
 
-import java.util.function.Consumer;
-
 /** A processor context that counts cached table updates, so that its task can flush them before they become too many. */
 public interface CacheAccounting {
     /**
@@ -16,9 +14,6 @@ public interface CacheAccounting {
      */
     default void addDeferredBytes(long bytes) {}
 
-    /**
-     * Lets the processor load its cached updates into the CPU cache before they are needed. The task may call {@code
-     * prefetch} between records, with the {@link StoredRow#idHash} of the keys of the next records.
-     */
-    default void prefetchWith(Consumer<int[]> prefetch) {}
+    /** Returns an empty cache for the updates of the processor's table. */
+    <K, V> UpdateCache<K, V> createUpdateCache();
 }

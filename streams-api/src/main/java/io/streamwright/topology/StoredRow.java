@@ -58,11 +58,6 @@ public interface StoredRow<K, V> {
         return false;
     }
 
-    /** Does a {@link Prefetch} of the serialized value. */
-    default int prefetchValue() {
-        return 0;
-    }
-
     /**
      * For a row written to a versioned store, returns the timestamp of the key's next version, as {@link
      * VersionedKeyValueStore#put} does: -1 if this is the latest, or {@code Long.MIN_VALUE} if the write was too old

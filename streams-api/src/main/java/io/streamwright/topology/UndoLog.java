@@ -17,22 +17,15 @@ public final class UndoLog {
 
     private final List<Runnable> steps = new ArrayList<>();
     private boolean isRecording;
-    private long recordings;
 
     /** Starts to record a unit. */
     public void start() {
         steps.clear();
         isRecording = true;
-        recordings++;
     }
 
     public boolean isRecording() {
         return isRecording;
-    }
-
-    /** Returns a number that identifies the current recording. */
-    long recording() {
-        return recordings;
     }
 
     /** Adds the step that undoes an effect. Check {@link #isRecording} first, so that other tasks allocate nothing. */

@@ -4,7 +4,6 @@ import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyBytes;
-import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
@@ -40,11 +39,6 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     @Override
     public int idHash() {
         return KeyBytes.hash(id());
-    }
-
-    @Override
-    public int prefetchValue() {
-        return Prefetch.array(stored);
     }
 
     @Override
@@ -110,11 +104,6 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         @Override
         public int idHash() {
             return KeyBytes.hash(windowKey);
-        }
-
-        @Override
-        public int prefetchValue() {
-            return row.prefetchValue();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
+import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
@@ -81,10 +82,11 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
     }
 
     private void enqueue(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded) {
-        var update = new HeldUpdate<>(change.after().id(), change.before());
+
         long timestamp = change.timestamp() < 0 ? cause.timestamp() : change.timestamp();
-        update.set(change.after(), cause, timestamp, OperatorNotes.of(context));
-        forwarded.putIfAbsent(Bytes.wrap(update.key()), change.before());
+        HeldUpdate<K, V> update =
+                HeldUpdates.of(change.before(), change.after(), cause, timestamp, OperatorNotes.of(context));
+        forwarded.putIfAbsent(Bytes.wrap(change.after().id()), change.before());
         queue.add(new Queued<>(update, excluded));
     }
 
@@ -101,9 +103,9 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
             if (queue.isEmpty()) {
                 forwarded = new HashMap<>();
             } else if (next.update.isLatest()) {
-                forwarded.put(Bytes.wrap(next.update.key()), next.update.after());
+                forwarded.put(Bytes.wrap(next.update.after().id()), next.update.after());
             }
-            notes.without(next.excluded, () -> next.update.forward(notes, sendsOldValues));
+            notes.without(next.excluded, () -> HeldUpdates.forward(next.update, notes, sendsOldValues));
         }
     }
 

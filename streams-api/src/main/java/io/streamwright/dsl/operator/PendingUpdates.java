@@ -2,11 +2,11 @@ package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
-import io.streamwright.topology.UndoLog;
-import io.streamwright.topology.WriteOrderTable;
+import io.streamwright.topology.UpdateCache;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -27,20 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     private final OperatorNotes context;
-    private final UndoLog undo;
     private final boolean sendsOldValues;
+    private final UpdateCache<K, V> cache;
 
-    /** During {@link #emitPending}, also holds the updates already forwarded. */
-    private WriteOrderTable<HeldUpdate<K, V>> byKey = new WriteOrderTable<>(0);
-
-    private int unforwarded;
     private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = OperatorNotes.of(context);
-        this.undo = this.context.undoLog();
+
         this.sendsOldValues = sendsOldValues;
-        this.context.prefetchWith(hashes -> byKey.prefetch(hashes));
+        this.cache = this.context.createUpdateCache();
     }
 
     @Override
@@ -66,45 +62,15 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
             long timestamp,
             @Nullable StoredRow<K, V> before,
             StoredRow<K, V> after) {
-        byte[] id = after.id();
-        int hash = after.idHash();
-        HeldUpdate<K, V> pending = byKey.find(id, hash);
-        if (undo.isRecording()) {
-            prepareUndo(pending, hash);
-        }
-        if (pending == null) {
-            pending = new HeldUpdate<>(id, Objects.requireNonNull(before));
-            byKey.add(pending, hash);
-            count();
-        } else {
-            if (pending.isForwarded()) {
-                pending.reopen(Objects.requireNonNull(before));
-                count();
-            }
-            byKey.written(pending);
-        }
         // A deletion has no row to take its time from.
-        pending.set(after, cause, after.exists() ? timestamp : cause.timestamp(), context);
-    }
-
-    private void prepareUndo(@Nullable HeldUpdate<K, V> pending, int hash) {
-        byKey.prepareUndo(pending, hash, undo);
-        if (pending == null) {
-            undo.add(() -> unforwarded--);
-        } else if (pending.isForwarded()) {
-            undo.giveUp(); // it is written during its own emission
-        } else {
-            undo.add(pending.undoOfSet());
+        long timeMs = after.exists() ? timestamp : cause.timestamp();
+        if (cache.merge(HeldUpdates.of(Objects.requireNonNull(before), after, cause, timeMs, context))) {
+            context.countCachedUpdate();
         }
     }
 
     void noteEffect() {
         context.noteEffect();
-    }
-
-    private void count() {
-        unforwarded++;
-        context.countCachedUpdate();
     }
 
     /** Makes {@link #emitPending} pass all rows through a function that writes them, before it forwards any. */
@@ -115,14 +81,14 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     /** Returns the row of a key's cached update; null if it has none. */
     @Nullable
     StoredRow<K, V> lastWritten(StoredRow<K, V> current) {
-        HeldUpdate<K, V> pending = byKey.find(current.id(), current.idHash());
-        return pending == null || pending.isForwarded() ? null : pending.after();
+        HeldUpdate<K, V> pending = cache.find(current);
+        return pending == null ? null : pending.after();
     }
 
     @Override
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
-        HeldUpdate<K, V> pending = byKey.find(current.id(), current.idHash());
-        return pending == null || pending.isForwarded() ? current : pending.before();
+        HeldUpdate<K, V> pending = cache.find(current);
+        return pending == null ? current : pending.before();
     }
 
     /**
@@ -130,38 +96,13 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
      */
     @Override
     public void emitPending() {
-        if (unforwarded == 0) {
-            return;
+        if (deferredWrite != null) {
+            cache.replaceRows(deferredWrite);
         }
-        UnaryOperator<StoredRow<K, V>> write = deferredWrite;
-        if (write != null) {
-            byKey.forEach(pending -> pending.stored(write.apply(pending.after())));
-        }
-        try {
-            byKey.forEach(this::forward);
-        } finally {
-            dropForwarded();
-        }
-    }
-
-    private void forward(HeldUpdate<K, V> pending) {
-        unforwarded--;
-        if (pending.after().exists() || pending.before().exists()) {
-            pending.forward(context, sendsOldValues);
-        } else {
-            pending.discard();
-        }
-    }
-
-    private void dropForwarded() {
-        WriteOrderTable<HeldUpdate<K, V>> rest = new WriteOrderTable<>(byKey.size());
-        if (unforwarded > 0) {
-            byKey.forEach(pending -> {
-                if (!pending.isForwarded()) {
-                    rest.add(pending, pending.after().idHash());
-                }
-            });
-        }
-        byKey = rest;
+        cache.drain(update -> {
+            if (update.after().exists() || update.before().exists()) {
+                HeldUpdates.forward(update, context, sendsOldValues);
+            }
+        });
     }
 }

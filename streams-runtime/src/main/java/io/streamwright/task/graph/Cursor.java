@@ -10,6 +10,7 @@ import io.streamwright.task.fault.LargestWrite;
 import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.UndoLog;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -279,18 +280,6 @@ public final class Cursor implements CurrentRecord {
      * @param origin empty if no input record caused it
      */
     record Elsewhere(Optional<RecordMetadata> origin) {}
-
-    record SourceRecord(TopicPartition source, long offset) implements RecordMetadata {
-        @Override
-        public String topic() {
-            return source.topic();
-        }
-
-        @Override
-        public int partition() {
-            return source.partition();
-        }
-    }
 
     private static final class Frame {
         private int records;

@@ -10,6 +10,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.SkipImpact;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.SourceRecord;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class NodeCalls {
     public void resume(HeldRecord held, LogRecord raw) {
         Optional<RecordMetadata> origin = Optional.ofNullable(held.source())
                 .filter(any -> held.offset() >= 0)
-                .map(source -> new Cursor.SourceRecord(source, held.offset()));
+                .map(source -> new SourceRecord(source, held.offset()));
         Function<Header[], HeldResult> withHeaders =
                 headers -> new HeldResult(new byte[0], raw.key(), raw.value(), raw.timestamp(), headers, origin);
         Optional<String> holder = holderOf(held.store());

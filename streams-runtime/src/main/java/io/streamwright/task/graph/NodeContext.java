@@ -22,6 +22,7 @@ import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.TimerStore;
 import io.streamwright.store.EmissionKeeper;
+import io.streamwright.store.PackedUpdates;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Verdicts;
@@ -37,6 +38,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.UndoLog;
+import io.streamwright.topology.UpdateCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -127,8 +129,10 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
-    public void prefetchWith(Consumer<int[]> prefetch) {
-        cachePrefetch = prefetch;
+    public <K, V> UpdateCache<K, V> createUpdateCache() {
+        var cache = new PackedUpdates<K, V>(undoLog());
+        cachePrefetch = cache::prefetch;
+        return cache;
     }
 
     void prefetchCache(int[] keyHashes) {

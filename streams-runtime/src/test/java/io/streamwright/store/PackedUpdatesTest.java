@@ -1,0 +1,194 @@
+package io.streamwright.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.TimeWindow;
+import io.streamwright.kstream.UnlimitedWindow;
+import io.streamwright.kstream.Window;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.Stores;
+import io.streamwright.topology.HeldUpdate;
+import io.streamwright.topology.SourceRecord;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
+import io.streamwright.topology.UndoLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A table's cached updates agree with a linked map of objects, while their memory is overwritten and reused. */
+final class PackedUpdatesTest {
+    private static final String STORE = "table";
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final int KEYS = 60;
+
+    @TempDir
+    private Path directory;
+
+    private final UndoLog undo = new UndoLog();
+    private final PackedUpdates<Object, String> cache = new PackedUpdates<>(undo);
+    private final Random random = new Random(112);
+    private Map<Object, HeldUpdate<Object, String>> expected = new LinkedHashMap<>();
+    private TableStore<Object, String> store;
+
+    enum Kind {
+        ROWS(number -> "key" + number),
+        ROWS_WITH_HEADERS(number -> "key" + number),
+        WINDOWS(number -> new Windowed<>("key" + number / 3, new TimeWindow(number % 3, number % 3 + 10))),
+        UNLIMITED_WINDOWS(number -> new Windowed<>("key" + number / 3, new UnlimitedWindow(number % 3))),
+        SESSIONS(number -> new Windowed<>("key" + number / 3, new SessionWindow(1, 1 + number % 3)));
+
+        @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+        final IntFunction<Object> keys;
+
+        Kind(IntFunction<Object> keys) {
+            this.keys = keys;
+        }
+
+        StoreBuilder<?> store() {
+            return switch (this) {
+                case ROWS ->
+                    Stores.timestampedKeyValueStoreBuilder(
+                            Stores.inMemoryKeyValueStore(STORE), Serdes.String(), Serdes.String());
+                case ROWS_WITH_HEADERS ->
+                    Stores.timestampedKeyValueStoreWithHeadersBuilder(
+                            Stores.inMemoryKeyValueStore(STORE), Serdes.String(), Serdes.String());
+                case WINDOWS, UNLIMITED_WINDOWS ->
+                    Stores.timestampedWindowStoreBuilder(
+                            Stores.inMemoryWindowStore(STORE, DAY, Duration.ofMillis(10), false),
+                            Serdes.String(),
+                            Serdes.String());
+                case SESSIONS ->
+                    Stores.sessionStoreBuilder(
+                            Stores.inMemorySessionStore(STORE, DAY), Serdes.String(), Serdes.String());
+            };
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void randomSteps_agreeWithAMap(Kind kind) {
+        try (TaskStores stores = new TaskSetup(directory).logged(kind.store()).open()) {
+            store = TaskSetup.store(stores, STORE);
+            for (int step = 0; step < 5_000; step++) {
+                switch (random.nextInt(100)) {
+                    case 0 -> drain(kind);
+                    case 1, 2, 3, 4 -> writeAndUndo(kind);
+                    default -> write(kind);
+                }
+                Object key = kind.keys.apply(random.nextInt(KEYS));
+                assertThat(contentOf(cache.find(store.row(key)))).isEqualTo(contentOf(expected.get(key)));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROWS", "ROWS_WITH_HEADERS", "WINDOWS", "SESSIONS"})
+    void ordinaryUpdate_leavesNoObjectInTheCache(Kind kind) {
+        try (TaskStores stores = new TaskSetup(directory).logged(kind.store()).open()) {
+            store = TaskSetup.store(stores, STORE);
+            var origin = new SourceRecord(new TopicPartition("in", 0), 7);
+            HeldUpdate<Object, String> update = update(kind.keys.apply(0), "value", headers(), origin);
+
+            cache.merge(update);
+
+            HeldUpdate<Object, String> found = cache.find(update.after());
+            assertThat(contentOf(found)).isEqualTo(contentOf(update));
+            assertThat(found.after()).isNotSameAs(update.after());
+            assertThat(found.before()).isNotSameAs(update.before());
+        }
+    }
+
+    private void write(Kind kind) {
+        Object key = kind.keys.apply(random.nextInt(KEYS));
+        int length = random.nextInt(random.nextInt(200) == 0 ? 100_000 : 100);
+        HeldUpdate<Object, String> update = update(
+                key,
+                random.nextInt(6) == 0 ? null : random.nextInt() + "x".repeat(length),
+                random.nextBoolean() ? null : headers(),
+                origin());
+        HeldUpdate<Object, String> earlier = expected.remove(key);
+
+        assertThat(cache.merge(update)).isEqualTo(earlier == null);
+        expected.put(key, earlier == null ? update : update.withRows(earlier.before(), update.after()));
+    }
+
+    private HeldUpdate<Object, String> update(Object key, String value, Headers headers, RecordMetadata origin) {
+        long timestamp = random.nextInt(1_000);
+        StoredRow<Object, String> before = store.row(key);
+        Window window = key instanceof Windowed<?> windowed ? windowed.window() : null;
+        return new HeldUpdate<>(before, store.write(key, value, timestamp, before), window, timestamp, headers, origin);
+    }
+
+    private Headers headers() {
+        return new RecordHeaders()
+                .add("größe", ("" + random.nextInt()).getBytes(UTF_8))
+                .add("none", null)
+                .add("none", new byte[0]);
+    }
+
+    private RecordMetadata origin() {
+        return switch (random.nextInt(30)) {
+            case 0 -> new OtherOrigin("in", 0, random.nextInt(1_000));
+            case 1, 2, 3 -> null;
+            default -> new SourceRecord(new TopicPartition("in" + random.nextInt(2), 3), random.nextLong());
+        };
+    }
+
+    private record OtherOrigin(String topic, int partition, long offset) implements RecordMetadata {}
+
+    private void writeAndUndo(Kind kind) {
+        var before = new LinkedHashMap<>(expected);
+        undo.start();
+        for (int writes = random.nextInt(20); writes >= 0; writes--) {
+            write(kind);
+        }
+        assertThat(undo.rollBack()).isTrue();
+        undo.giveUp();
+        expected = before;
+    }
+
+    /** As in a topology with feedback, some updates write rows again. */
+    private void drain(Kind kind) {
+        Iterator<Object> keys = new ArrayList<>(expected.keySet()).iterator();
+        cache.drain(update -> {
+            assertThat(contentOf(update)).isEqualTo(contentOf(expected.remove(keys.next())));
+            if (random.nextInt(4) == 0) {
+                write(kind);
+            }
+        });
+        assertThat(keys).isExhausted();
+    }
+
+    private static List<Object> contentOf(HeldUpdate<Object, String> update) {
+        return update == null
+                ? null
+                : Arrays.asList(
+                        update.before().key(),
+                        update.before().read(),
+                        update.after().key(),
+                        update.after().read(),
+                        update.window(),
+                        update.timestamp(),
+                        update.headers(),
+                        update.origin());
+    }
+}
