@@ -44,10 +44,10 @@ public final class Overlay implements StoreUpdate.Changes {
     /** It lacks the deletions that were {@linkplain #hideDeletion hidden}. */
     private final ScanIndex scans;
 
-    private final Runnable detachIterators;
+    private final Runnable copyOpenSlices;
 
-    /** By id, for the few writes that have any. */
-    private final Map<Integer, Header[]> headersOfDeletions = new HashMap<>();
+    /** The headers that no value holds: those of deletions, and of a versioned store's writes. */
+    private final Map<Integer, Header[]> headersById = new HashMap<>();
 
     private int lastSerial;
     private int hidden;
@@ -62,14 +62,14 @@ public final class Overlay implements StoreUpdate.Changes {
     /**
      * Creates an empty overlay.
      *
-     * @param detachIterators makes the open iterators copy the values of their slices
+     * @param copyOpenSlices makes the open iterators copy the values of their slices
      */
-    Overlay(Runnable detachIterators) {
-        this(detachIterators, 0, 0);
+    Overlay(Runnable copyOpenSlices) {
+        this(copyOpenSlices, 0, 0);
     }
 
-    private Overlay(Runnable detachIterators, int expectedKeys, long expectedBytes) {
-        this.detachIterators = detachIterators;
+    private Overlay(Runnable copyOpenSlices, int expectedKeys, long expectedBytes) {
+        this.copyOpenSlices = copyOpenSlices;
         writes = new PackedWrites(expectedBytes);
         arena = writes.arena;
         slots = new HashSlots(expectedKeys);
@@ -78,7 +78,7 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Returns an empty overlay that expects as many writes. */
     Overlay next() {
-        return new Overlay(detachIterators, size(), writes.bytes());
+        return new Overlay(copyOpenSlices, size(), writes.bytes());
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
@@ -141,23 +141,21 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private void endSlices() {
         if (isSliced) {
-            detachIterators.run();
+            copyOpenSlices.run();
             isSliced = false;
         }
     }
 
     private void setHeaders(int id, Header[] headers) {
         if (headers.length > 0) {
-            headersOfDeletions.put(id, headers);
-        } else if (!headersOfDeletions.isEmpty()) {
-            headersOfDeletions.remove(id);
+            headersById.put(id, headers);
+        } else if (!headersById.isEmpty()) {
+            headersById.remove(id);
         }
     }
 
     private Header[] headersOf(int id) {
-        return headersOfDeletions.isEmpty()
-                ? LogRecord.NO_HEADERS
-                : headersOfDeletions.getOrDefault(id, LogRecord.NO_HEADERS);
+        return headersById.isEmpty() ? LogRecord.NO_HEADERS : headersById.getOrDefault(id, LogRecord.NO_HEADERS);
     }
 
     /** Lets a recording log undo the {@link #put} of a key that follows, and its {@link #hideDeletion}. */
@@ -260,6 +258,11 @@ public final class Overlay implements StoreUpdate.Changes {
         for (long serialAndId : ordered) {
             action.accept(write((int) serialAndId));
         }
+    }
+
+    /** Like {@link #forEachWrite}, in any order. */
+    void forEachWriteUnsorted(Consumer<? super Write> action) {
+        arena.forEach(id -> action.accept(write(id)));
     }
 
     boolean anyWrite(Predicate<? super Write> matches) {

@@ -113,7 +113,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
                 write -> write.undoesInsert() || (timeOf(write) > earlierMs && timeOf(write) < droppedMs);
         var times = new LongSummaryStatistics();
         var timestamps = new LongSummaryStatistics();
-        store.open().forEachWrite(write -> {
+        store.open().forEachWriteUnsorted(write -> {
             if (isWindow(write) && !isDead.test(write)) {
                 times.accept(timeOf(write));
                 timestamps.accept(changelogTimestamp(write, values));
@@ -152,7 +152,8 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
             return ofRow;
         }
         Header retainedFrom = RetainedFrom.header(fromMs);
-        return write -> ObjectArrays.concat(ofRow.apply(write), retainedFrom);
+        Header[] alone = {retainedFrom};
+        return ofRow.andThen(own -> own.length == 0 ? alone : ObjectArrays.concat(own, retainedFrom));
     }
 
     @Override

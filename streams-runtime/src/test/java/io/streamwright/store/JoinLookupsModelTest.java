@@ -52,6 +52,9 @@ final class JoinLookupsModelTest {
                         Serdes.Long()))
                 .open()) {
             WindowStore<String, Long> store = TaskSetup.store(stores, STORE);
+            assertThat(((TypedWindows<?, ?>) store).keySpanMs())
+                    .as("the span that is hashed")
+                    .isEqualTo(WINDOW_MS + 1);
             for (int transaction = 0; transaction < 40; transaction++) {
                 join(store, random, transaction % 15 == 5 ? burst : 1);
                 Map<TopicPartition, Long> offsets = TaskSetup.write(stores);

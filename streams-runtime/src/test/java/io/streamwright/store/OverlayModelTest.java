@@ -3,12 +3,15 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Ints;
+import com.sun.management.ThreadMXBean;
+import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
 import io.streamwright.store.committed.InMemoryStorage;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.topology.UndoLog;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -55,6 +58,28 @@ final class OverlayModelTest {
     private Map<Bytes, Long> written = new LinkedHashMap<>();
 
     private long timestamp;
+
+    @Test
+    void laterTransactions_reuseTheChunksOfEarlierOnes() {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        byte[] value = new byte[4_000];
+        int transactions = 200;
+        var overlay = new Overlay(() -> {});
+
+        long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
+
+        for (int transaction = 0; transaction < transactions; transaction++) {
+            for (int key = 0; key < KEYS; key++) {
+                overlay.put(key(key), value, 0, LogRecord.NO_HEADERS);
+            }
+            Overlay committed = overlay;
+            overlay = committed.next();
+            committed.recycle();
+        }
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - allocatedBefore)
+                .isLessThan((long) transactions * KEYS * value.length / 2);
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -68,13 +67,10 @@ final class Ingestion {
 
     /** Makes intents durable all at once, together with any other content of their batch, which thus precedes the files. */
     static void commit(ColumnFamilies families, WriteOptions writing, WriteBatch intents) throws RocksDBException {
-        RocksDB database = families.database();
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
-            DiskSpaceWait.retry(families, () -> {
-                database.write(writing, intents);
-                database.flush(options, families.all());
-            });
-        }
+        DiskSpaceWait.retry(families, () -> {
+            families.database().write(writing, intents);
+            families.flush(true);
+        });
     }
 
     /** Applies the prepared changes and batch, if there are any. */
