@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  * @param transactionTimeoutMs the age at which the log aborts a transaction
  * @param uncommittedMaxBytes the size of uncommitted store writes that forces an early commit; negative for no limit
  * @param maxIdleMs value of {@code max.task.idle.ms}
- * @param maxBufferedRecords the number of queued records at which a partition is paused
+ * @param maxBufferedRecords a partition is paused once half as many records are queued
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
  * @param newExtractor creates a task's own timestamp extractor, for its sources without one
  * @param newHandlers creates a task's own exception handlers

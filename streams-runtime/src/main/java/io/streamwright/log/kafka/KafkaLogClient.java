@@ -283,7 +283,7 @@ final class KafkaLogClient implements LogClient {
                 windowBytes == SendWindow.UNLIMITED
                         ? null
                         : SendWindow.ofProducer(windowBytes, KafkaLogSettings.maxBlockMs(config)),
-                KafkaLogSettings.partitionWindowBytes(config),
+                SendWindow.ofRecords(KafkaLogSettings.windowRecords(config)),
                 offsetLimits,
                 blockingCalls,
                 ends,

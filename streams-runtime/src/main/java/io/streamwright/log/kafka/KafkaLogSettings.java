@@ -4,6 +4,7 @@ import static io.streamwright.StreamsConfig.GLOBAL_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.MAIN_CONSUMER_PREFIX;
 import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
 
+import com.google.common.math.LongMath;
 import com.google.common.primitives.Ints;
 import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
@@ -73,19 +74,16 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
     private static final int MIN_SESSIONS_PER_REBALANCE = 3;
 
     /**
-     * The default {@code linger.ms} of producers. It adds no latency, because records are invisible until the commit,
-     * which sends all batches.
-     */
-    private static final int LINGER_MS = 100;
-
-    /**
      * The default {@code retry.backoff.ms} of producers: the delay before a request is retried because the previous
      * transaction was still completing.
      */
     private static final int RETRY_BACKOFF_MS = 20;
 
-    /** With the one that is being filled, as many as a producer sends to a broker at once. */
-    private static final int BATCHES_PER_WINDOW = 4;
+    /** Room beside the records, without which a response would take one more region of G1. */
+    private static final int RESPONSE_FIELD_BYTES = 8 << 10;
+
+    /** A little more than a committer appends in twice that time, so that its window does not wait for a batch that lingers. */
+    private static final int RECORDS_PER_LINGER_MS = 2_400;
 
     /** The {@code fetch.max.wait.ms} of a consumer whose fetch in flight may lack partitions; see {@link ReaderConsumers}. */
     private static final int BUSY_FETCH_WAIT_MS = 20;
@@ -159,9 +157,14 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         PollLimits limits = pollLimits(options);
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, limits.stepRecords());
         long fittingBytes = directMemory().fetchBytes(settings);
-        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, (int) Math.min(limits.bytes(), fittingBytes));
-        settings.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int)
-                Math.min(HeapShare.FETCH_OF_A_PARTITION.bytes(), fittingBytes));
+        long partitionBytes = Math.min(HeapShare.FETCH_OF_A_PARTITION.bytes(), fittingBytes);
+        long fetchBytes = Math.min(limits.bytes(), fittingBytes);
+        if (options.purpose() == ReaderOptions.Purpose.INPUT) {
+            long wanted = number(settings, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, inputFetchBytes());
+            fetchBytes = Math.min(fetchBytes, Math.max(wanted, inputFetchBytes()));
+        }
+        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, (int) fetchBytes);
+        settings.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, (int) partitionBytes);
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         if (isBounded) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
@@ -171,6 +174,14 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         settings.putIfAbsent(
                 ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(requestTimeoutMs + fetchWaitMs));
         return settings;
+    }
+
+    /**
+     * A response is one array, which lives until its slowest partition is processed. By then G1 frees it only after marking the whole heap,
+     * and rather grows that. So a response has the records of few partitions.
+     */
+    private static long inputFetchBytes() {
+        return Math.max(1 << 20, HeapShare.FETCH_OF_INPUT.bytes()) - RESPONSE_FIELD_BYTES;
     }
 
     private static String prefixOf(ReaderOptions options) {
@@ -267,7 +278,7 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         // it.
         if (sendWindowBytes(sizing) == SendWindow.UNLIMITED
                 && !settings.containsKey(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG)) {
-            settings.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, LINGER_MS);
+            settings.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, sizing.lingerMs());
         }
         sizeBuffers(settings, sizing);
         return settings;
@@ -349,12 +360,10 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         return bufferIsTheBound ? SendWindow.UNLIMITED : sizing.shareBytes();
     }
 
-    /** Returns how far a writer may get ahead of one partition. With compression, it is not known when a batch is full. */
-    static long partitionWindowBytes(Map<String, Object> producer) {
-        long batchBytes = number(producer, ProducerConfig.BATCH_SIZE_CONFIG, 0);
-        return compresses(producer)
-                ? SendWindow.UNLIMITED
-                : BATCHES_PER_WINDOW * Math.max(ProducerSizing.MAX_BATCH_BYTES, batchBytes);
+    /** Returns how many records a writer may get ahead of the acknowledgements. */
+    static long windowRecords(Map<String, Object> producer) {
+        long lingerMs = number(producer, ProducerConfig.LINGER_MS_CONFIG, 0);
+        return LongMath.saturatedMultiply(RECORDS_PER_LINGER_MS, Math.max(ProducerSizing.MIN_LINGER_MS, lingerMs));
     }
 
     /** Returns how long a call of a producer with these settings may block. */

@@ -69,7 +69,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private final AclFailures acls;
     private final RecordChecks checks;
     private final @Nullable SendWindow window;
-    private final long partitionWindowBytes;
+    private final SendWindow recordWindow;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
     private final Executor inOrder;
@@ -118,7 +118,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             WriterOptions options,
             RecordChecks checks,
             @Nullable SendWindow window,
-            long partitionWindowBytes,
+            SendWindow recordWindow,
             OffsetLimits offsetLimits,
             Executor blockingCalls,
             TransactionEnds ends,
@@ -128,7 +128,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         this.transactionalId = options.transactionalId();
         this.checks = checks;
         this.window = window;
-        this.partitionWindowBytes = partitionWindowBytes;
+        this.recordWindow = recordWindow;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
         this.inOrder = MoreExecutors.newSequentialExecutor(blockingCalls);
@@ -165,6 +165,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void begin() {
         order.begin(OpenTransaction::new);
         latest = order.current();
+        recordWindow.reset();
+
         if (window != null) {
             window.reset();
         }
@@ -205,10 +207,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             var sent = destination.check().fingerprints
                     ? open.validation(checks).send(producer, record, callback)
                     : producer.send(record, callback);
-            // Never more than the record's size in its batch, or the window could wait for a batch that still lingers.
-            destination.window.sent(
-                    RecordSize.MIN_FRAMING + (key == null ? 0L : key.length) + (value == null ? 0 : value.length),
-                    sent);
+            recordWindow.sent(1, sent);
             if (window != null) {
                 window.sent(bytes, sent);
             }
@@ -236,11 +235,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         OpenTransaction.Destination known = open.destination(partition);
         return known != null
                 ? known
-                : open.addDestination(
-                        partition,
-                        checks.of(partition),
-                        SendWindow.ofPartition(partitionWindowBytes),
-                        failure -> refused(open, partition, failure));
+                : open.addDestination(partition, checks.of(partition), failure -> refused(open, partition, failure));
     }
 
     private void refused(OpenTransaction open, TopicPartition partition, Exception failure) {

@@ -61,9 +61,8 @@ final class OpenTransaction {
         return validation;
     }
 
-    Destination addDestination(
-            TopicPartition partition, PartitionCheck check, SendWindow window, Consumer<Exception> onFailure) {
-        Destination destination = new Destination(check, window, onFailure);
+    Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {
+        Destination destination = new Destination(check, onFailure);
         destinations.put(partition, destination);
         targets.add(partition);
         return destination;
@@ -127,7 +126,6 @@ final class OpenTransaction {
      * limits and tracks the last written offset.
      */
     static final class Destination implements Callback {
-        final SendWindow window;
 
         private final PartitionCheck check;
         private final Consumer<Exception> onFailure;
@@ -143,9 +141,9 @@ final class OpenTransaction {
 
         private long sent;
 
-        private Destination(PartitionCheck check, SendWindow window, Consumer<Exception> onFailure) {
+        private Destination(PartitionCheck check, Consumer<Exception> onFailure) {
             this.check = check;
-            this.window = window;
+
             this.onFailure = onFailure;
         }
 

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.primitives.Ints;
 import io.streamwright.bytes.HeapShare;
 import java.util.OptionalInt;
 
@@ -16,11 +17,24 @@ record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int
     private static final long MAX_SHARE_BYTES = 32L << 20;
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int CLIENT_DEFAULT_BATCH_BYTES = 16 << 10;
-    static final int MAX_BATCH_BYTES = 256 << 10;
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+    static final int MIN_LINGER_MS = 5;
+    private static final int MAX_LINGER_MS = 100;
+    private static final int PARTITIONS_PER_LINGER_MS = 4;
 
     /** Returns this producer's equal share of the buffer memory for all producers, at most 32 MiB. */
     long shareBytes() {
         return Math.min(MAX_SHARE_BYTES, HeapShare.PRODUCER_BUFFERS.of(heapBytes) / producers);
+    }
+
+    /**
+     * Returns a {@code linger.ms} in which a committer appends some hundred records for each partition. It adds no latency, because records are
+     * invisible until the commit, which sends all batches.
+     */
+    int lingerMs() {
+        return partitions.isEmpty()
+                ? MAX_LINGER_MS
+                : Ints.constrainToRange(partitions.getAsInt() / PARTITIONS_PER_LINGER_MS, MIN_LINGER_MS, MAX_LINGER_MS);
     }
 
     /**

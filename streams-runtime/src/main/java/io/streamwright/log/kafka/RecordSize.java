@@ -20,9 +20,6 @@ final class RecordSize {
     /** The most that a record without headers adds to a batch besides its key and value: also their lengths, and the header count. */
     static final int MAX_FRAMING = MAX_RECORD_OVERHEAD + 5 + 5 + 1;
 
-    /** The least that a record adds to a batch besides its key and value: a byte for each of its other fields. */
-    static final int MIN_FRAMING = 7;
-
     private RecordSize() {}
 
     /** Returns the size of a batch that holds this record alone. */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 
 /**
- * Limits the bytes of unacknowledged records by blocking the sender.
+ * Limits the bytes or the number of unacknowledged records by blocking the sender.
  *
  * <p>Confined to the writing thread.
  */
@@ -15,16 +15,16 @@ final class SendWindow {
     /** Disables the limit on unacknowledged bytes. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final long PARTITION_WAIT_MS = 10;
+    private static final long RECORDS_WAIT_MS = 20;
 
-    private final long windowBytes;
+    private final long limit;
     private final long maxBlockMs;
     private final boolean isStrict;
     private Future<?> endOfLastHalf = CompletableFuture.completedFuture(null);
-    private long bytesInThisHalf;
+    private long sentInThisHalf;
 
-    private SendWindow(long windowBytes, long maxBlockMs, boolean isStrict) {
-        this.windowBytes = windowBytes;
+    private SendWindow(long limit, long maxBlockMs, boolean isStrict) {
+        this.limit = limit;
         this.maxBlockMs = maxBlockMs;
         this.isStrict = isStrict;
     }
@@ -33,31 +33,31 @@ final class SendWindow {
      * Returns the window of a producer whose share of the memory is too small for {@code buffer.memory}. That setting also limits the
      * size of a record, so it is never below {@code max.request.size}.
      */
-    static SendWindow ofProducer(long windowBytes, long maxBlockMs) {
-        return new SendWindow(windowBytes, maxBlockMs, true);
+    static SendWindow ofProducer(long bytes, long maxBlockMs) {
+        return new SendWindow(bytes, maxBlockMs, true);
     }
 
     /**
-     * Returns a window that keeps a writer from getting far ahead of one partition. The producer cannot send more batches anyway, and
-     * holds several objects for each waiting record, which make the heap grow. A slow partition delays the writer only briefly.
+     * Returns a window in which each record has size 1. The producer holds several objects for each unacknowledged one, which the garbage
+     * collector must copy, and G1 answers that with a larger heap. A slow partition delays the writer only briefly.
      */
-    static SendWindow ofPartition(long windowBytes) {
-        return new SendWindow(windowBytes, PARTITION_WAIT_MS, false);
+    static SendWindow ofRecords(long records) {
+        return new SendWindow(records, RECORDS_WAIT_MS, false);
     }
 
     /** Forgets the records of the last transaction. */
     void reset() {
         endOfLastHalf = CompletableFuture.completedFuture(null);
-        bytesInThisHalf = 0;
+        sentInThisHalf = 0;
     }
 
     /**
      * Counts a sent record. Each time half of the window has been sent, blocks until the last record of the previous half is
      * acknowledged.
      */
-    void sent(long bytes, Future<?> acknowledgement) {
-        bytesInThisHalf += bytes;
-        if (bytesInThisHalf >= windowBytes / 2) {
+    void sent(long size, Future<?> acknowledgement) {
+        sentInThisHalf += size;
+        if (sentInThisHalf >= limit / 2) {
             endHalf(acknowledgement);
         }
     }
@@ -65,13 +65,13 @@ final class SendWindow {
     private void endHalf(Future<?> acknowledgement) {
         Future<?> awaited = endOfLastHalf;
         endOfLastHalf = acknowledgement;
-        bytesInThisHalf = 0;
+        sentInThisHalf = 0;
         try {
             awaited.get(maxBlockMs, TimeUnit.MILLISECONDS);
         } catch (java.util.concurrent.TimeoutException stalled) {
             if (isStrict) {
                 throw new BufferExhaustedException("the broker has not acknowledged records within max.block.ms="
-                        + maxBlockMs + ", and the producer's " + windowBytes + " bytes are used up");
+                        + maxBlockMs + ", and the producer's " + limit + " bytes are used up");
             }
         } catch (ExecutionException failure) {
             if (isStrict) { // otherwise it is left to the record's callback

@@ -90,10 +90,13 @@ public final class TaskInputs {
                 topicIds.prepare(committed), startOffsets.prepare(Sets.difference(partitions, committed.keySet())));
     }
 
-    /** Returns whether a partition can be read and its queue is below the limits in records and in bytes. */
+    /**
+     * Returns whether a partition can be read and its queue is below the limits in records and in bytes. Half of the records are left for
+     * what a poll brings.
+     */
     public boolean hasRoom(TopicPartition partition, long maxBytes) {
         InputQueue queue = queues.queue(partition);
-        return queue.size() + queue.hidden() < maxBufferedRecords
+        return 2L * (queue.size() + queue.hidden()) < maxBufferedRecords
                 && queue.bytes() < maxBytes
                 && !lost.containsKey(partition);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A record is copied three times after it is serialized: into its task's buffer, into the arrays that
  * {@code KafkaProducer.send} takes, and into the producer's batch. The first copy is needed because a serializer may
  * reuse its array. The second lets the buffer consist of a few large chunks, which cost the garbage collector little. A
- * committer pauses briefly when it is four batches ahead of a partition ({@code SendWindow}), because the producer
+ * committer pauses briefly when it is far ahead of the acknowledgements ({@code SendWindow}), because the producer
  * holds several objects for each waiting record.
  */
 class RecordBuffer {

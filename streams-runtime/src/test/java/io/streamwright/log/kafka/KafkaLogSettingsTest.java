@@ -117,7 +117,7 @@ final class KafkaLogSettingsTest {
                 .containsEntry("fetch.max.wait.ms", "2")
                 .containsEntry("max.poll.records", "4");
         assertThat(reader(settings, Purpose.INPUT)).containsEntry("max.poll.records", 500);
-        assertThat(settings.pollLimits(ReaderOptions.DEFAULT).records()).isEqualTo(2_000);
+        assertThat(settings.pollLimits(ReaderOptions.DEFAULT).records()).isEqualTo(500);
     }
 
     @Test
@@ -210,7 +210,7 @@ final class KafkaLogSettingsTest {
     void fewTasks_getLargeBatches() {
         assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE))
                 .containsEntry("batch.size", 256 << 10)
-                .containsEntry("linger.ms", 100)
+                .containsEntry("linger.ms", 5)
                 .containsEntry("buffer.memory", 32L << 20);
     }
 
@@ -283,11 +283,23 @@ final class KafkaLogSettingsTest {
     }
 
     @Test
-    void windowOfAPartition_waitsOnlyForFullBatches() {
-        assertThat(KafkaLogSettings.partitionWindowBytes(Map.of("batch.size", "900000")))
-                .isEqualTo(3_600_000);
-        assertThat(KafkaLogSettings.partitionWindowBytes(Map.of("compression.type", "lz4")))
-                .isEqualTo(SendWindow.UNLIMITED);
+    void manyPartitionsOrALongerLinger_widenTheWindowOfRecords() {
+        Map<String, Object> wide = settings(Map.of()).producer(WRITER, sizing(1, 160, Integer.MAX_VALUE));
+
+        assertThat(wide).containsEntry("linger.ms", 40);
+        assertThat(KafkaLogSettings.windowRecords(wide)).isEqualTo(96_000);
+        assertThat(KafkaLogSettings.windowRecords(Map.of("linger.ms", "100"))).isEqualTo(240_000);
+        assertThat(KafkaLogSettings.windowRecords(Map.of("linger.ms", "0"))).isEqualTo(12_000);
+    }
+
+    @Test
+    void fetchOfInput_isSmallerThanARestoresUnlessAPartitionsPartIsRaised() {
+        int ofRestore = (int) reader(settings(Map.of()), Purpose.RESTORE).get("fetch.max.bytes");
+
+        assertThat((int) reader(settings(Map.of()), Purpose.INPUT).get("fetch.max.bytes"))
+                .isLessThan(ofRestore);
+        assertThat(reader(settings(Map.of("max.partition.fetch.bytes", "50000000")), Purpose.INPUT))
+                .containsEntry("fetch.max.bytes", ofRestore);
     }
 
     @Test

@@ -104,7 +104,7 @@ final class KafkaWriterTest {
 
     @Test
     @SuppressWarnings("unchecked") // a proxy of a generic interface
-    void manyBatchesForOnePartition_waitForAcknowledgements() {
+    void manyRecords_waitForAcknowledgements() {
         var waits = new AtomicInteger();
         var clients = new DefaultKafkaClientSupplier() {
             @Override
@@ -120,12 +120,12 @@ final class KafkaWriterTest {
         try (LogClient watched = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
                 var paced = watched.openWriter(new WriterOptions("paced", timeout, timeout))) {
             paced.begin();
-            for (int record = 0; record < 800; record++) {
-                paced.append(partition, 0, null, new byte[10_000], LogRecord.NO_HEADERS);
+            for (int record = 0; record < 500_000; record++) {
+                paced.append(partition, 0, null, new byte[1], LogRecord.NO_HEADERS);
             }
 
-            assertThat(waits).hasValueBetween(1, 80);
-            assertThat(paced.commit().join().nextOffsets()).containsEntry(partition, 800L);
+            assertThat(waits).hasValueBetween(1, 100);
+            assertThat(paced.commit().join().nextOffsets()).containsEntry(partition, 500_000L);
         }
     }
 

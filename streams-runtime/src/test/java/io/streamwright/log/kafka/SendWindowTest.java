@@ -35,10 +35,10 @@ final class SendWindowTest {
                 throw new TimeoutException();
             }
         };
-        SendWindow partition = SendWindow.ofPartition(100);
+        SendWindow records = SendWindow.ofRecords(10);
 
         for (int record = 0; record < 20; record++) {
-            partition.sent(10, silent);
+            records.sent(1, silent);
         }
 
         assertThat(waits).hasValue(3);
