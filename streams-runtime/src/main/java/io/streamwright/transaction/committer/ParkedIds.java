@@ -1,7 +1,7 @@
 package io.streamwright.transaction.committer;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterLoad;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,7 +68,7 @@ final class ParkedIds implements SteppedLoop {
     private long reportDueMs = NEVER;
 
     /** The ids under which an earlier run may still have an open transaction. */
-    private final Set<String> unfenced = new HashSet<>();
+    private final Set<String> unfenced = new TreeSet<>();
 
     /** No committer opens these, or the fence would abort its transaction. */
     private Set<String> beingFenced = Set.of();
@@ -122,14 +123,30 @@ final class ParkedIds implements SteppedLoop {
 
     /** Returns whether nothing is left to fence. */
     private boolean fenceEarlierRun(int idsPerCall) {
-        try {
-            for (Set<String> next = nextToFence(idsPerCall); !next.isEmpty(); next = nextToFence(idsPerCall)) {
-                shared.support().fence(next, shared.settings().transactionTimeout());
-                synchronized (this) {
-                    unfenced.removeAll(next);
-                }
+        List<String> left;
+        synchronized (this) {
+            left = List.copyOf(unfenced);
+        }
+        boolean isFenced = true;
+        for (List<String> some : Lists.partition(left, idsPerCall)) {
+            isFenced &= tryToFence(some);
+        }
+        return isFenced;
+    }
+
+    private boolean tryToFence(List<String> some) {
+        Set<String> fenced;
+        synchronized (this) {
+            if (shared.nowMs() >= earlierRunTimesOutMs) {
+                unfenced.clear();
             }
-            return true;
+            fenced = notParked(some.stream().filter(unfenced::contains).toList());
+            beingFenced = fenced;
+        }
+        try {
+            if (!fenced.isEmpty()) {
+                shared.support().fence(fenced, shared.settings().transactionTimeout());
+            }
         } catch (RuntimeException e) {
             if (hasEndedEarlierRun) {
                 LOG.debug("transactions of an earlier run still cannot be ended", e);
@@ -142,14 +159,10 @@ final class ParkedIds implements SteppedLoop {
                 beingFenced = Set.of();
             }
         }
-    }
-
-    private synchronized Set<String> nextToFence(int count) {
-        if (shared.nowMs() >= earlierRunTimesOutMs) {
-            unfenced.clear();
+        synchronized (this) {
+            some.forEach(unfenced::remove);
         }
-        beingFenced = ImmutableSet.copyOf(Iterables.limit(notParked(unfenced), count));
-        return beingFenced;
+        return true;
     }
 
     /** Returns the id that a committer takes in place of its current one, or that one; empty if all are parked or taken. */

@@ -24,6 +24,7 @@ import io.streamwright.transaction.TaskWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -206,6 +207,35 @@ class MainLanesTest {
         runUntil(() -> !cluster.hasOpenTransactions());
 
         assertThat(cluster.partition(output).read(0, 200).records()).isEmpty();
+    }
+
+    @Test
+    void oneIdOfAnEarlierRunCannotBeFenced_mostOthersAre() {
+        String unreachable = CommitterIds.prefix("app", "instance") + 10;
+        Set<Object> fenced = new HashSet<>();
+        var member = new SteppedCommitters(
+                cluster,
+                "instance",
+                directory,
+                any -> any,
+                support -> Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
+                    if (method.equals("fence") && arguments[0] instanceof Set<?> some) {
+                        if (some.contains(unreachable)) {
+                            throw new TimeoutException("no response");
+                        }
+                        fenced.addAll(some);
+                    }
+                    return call.get();
+                }),
+                topics -> topics);
+        var queue = new CommitQueue(
+                Gathering::new, new AppendCost(), MainLanes.Limits.UNDIVIDED, time::monotonicMs, List.of());
+        var ids = new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
+        ids.sequence(0, () -> 1).closeTransactions();
+
+        long unused = ids.step(time.monotonicMs());
+
+        assertThat(fenced).hasSizeGreaterThan(CommitterSettings.SHARED_IDS * 3 / 4);
     }
 
     @Test
