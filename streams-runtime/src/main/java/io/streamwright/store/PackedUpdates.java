@@ -103,7 +103,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     @Override
     public void drain(Consumer<HeldUpdate<K, V>> action) {
-        if (waiting == 0) {
+        if (lastSerial == 0) { // updates that were undone do not wait, but still take memory
             return;
         }
         try {

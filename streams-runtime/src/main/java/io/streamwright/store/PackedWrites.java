@@ -9,7 +9,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of an {@link Overlay}, in the pooled chunks of an arena. The address of a key's entry is the id of its write.
+ * The writes of an {@link Overlay} or the rows of an {@link UpdatePacker}, in the pooled chunks of an arena. The address of a key's entry is the id of its write.
  *
  * <pre>
  * value of an entry:  timestamp (8), serial (4), address of the holder (4), length or -1 for a deletion (4), hidden (1), room

@@ -20,6 +20,7 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.SerializedOrigin;
+import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.Unread;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
@@ -315,7 +317,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
         return cause.topic().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
+                : Optional.of(new SourceRecord(new TopicPartition(cause.topic(), cause.partition()), cause.offset()));
     }
 
     @Override
@@ -334,7 +336,6 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     /** The input record that caused an update. */
-    private record Origin(String topic, int partition, long offset) implements RecordMetadata {}
 
     /**
      * Converts buffered updates and stream time to and from changelog records.

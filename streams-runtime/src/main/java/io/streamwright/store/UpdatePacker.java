@@ -104,6 +104,7 @@ final class UpdatePacker<K, V> {
         return (window == null || WINDOWS.contains(window.getClass()))
                 && (update.origin() == null || update.origin() instanceof SourceRecord)
                 && canPack(update.after(), window)
+                && !isDeletionWithHeaders(update.after())
                 && (keepsBefore || canPack(update.before(), window));
     }
 
@@ -117,7 +118,12 @@ final class UpdatePacker<K, V> {
         if (serdes == null) {
             serdes = row.serdes();
         }
-        return row.serdes() == serdes && (row.exists() || row.headersOfDeletion().length == 0);
+        return row.serdes() == serdes;
+    }
+
+    /** Only the key's deserializer gets those headers. So an old row that did not exist, whose key is never read, can lose them. */
+    private boolean isDeletionWithHeaders(StoredRow<K, V> row) {
+        return !row.exists() && requireNonNull(plainRowOf(row)).headersOfDeletion().length > 0;
     }
 
     @SuppressWarnings("unchecked") // both kinds of row have the table's values

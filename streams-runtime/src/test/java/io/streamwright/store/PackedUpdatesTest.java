@@ -2,6 +2,8 @@ package io.streamwright.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.TimeWindow;
@@ -16,6 +18,7 @@ import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.UndoLog;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -103,7 +107,9 @@ final class PackedUpdatesTest {
     @ParameterizedTest
     @EnumSource(names = {"ROWS", "ROWS_WITH_HEADERS", "WINDOWS", "SESSIONS"})
     void ordinaryUpdate_leavesNoObjectInTheCache(Kind kind) {
-        try (TaskStores stores = new TaskSetup(directory).logged(kind.store()).open()) {
+        var setup = new TaskSetup(directory);
+        setup.headers = headers();
+        try (TaskStores stores = setup.logged(kind.store()).open()) {
             store = TaskSetup.store(stores, STORE);
             var origin = new SourceRecord(new TopicPartition("in", 0), 7);
             HeldUpdate<Object, String> update = update(kind.keys.apply(0), "value", headers(), origin);
@@ -115,6 +121,29 @@ final class PackedUpdatesTest {
             assertThat(found.after()).isNotSameAs(update.after());
             assertThat(found.before()).isNotSameAs(update.before());
         }
+    }
+
+    @Test
+    void allUpdatesWereUndone_drainFreesThem() {
+        try (TaskStores stores =
+                new TaskSetup(directory).logged(Kind.ROWS.store()).open()) {
+            store = TaskSetup.store(stores, STORE);
+            var origin = new WeakReference<>(mergeAndUndo(new OtherOrigin("in", 0, 7)));
+
+            cache.drain(update -> fail("no update waits"));
+
+            await().until(() -> {
+                System.gc();
+                return origin.get() == null;
+            });
+        }
+    }
+
+    private RecordMetadata mergeAndUndo(RecordMetadata origin) {
+        undo.start();
+        cache.merge(update("key", "value", null, origin));
+        assertThat(undo.rollBack()).isTrue();
+        return origin;
     }
 
     private void write(Kind kind) {

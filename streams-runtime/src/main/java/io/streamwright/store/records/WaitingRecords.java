@@ -10,6 +10,7 @@ import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RecordBuffer;
+import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.Unread;
 import java.util.Objects;
 import java.util.Optional;
@@ -87,7 +88,7 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         byte[] bytes = waiting.now();
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
+                : Optional.of(new SourceRecord(new TopicPartition(cause.topic(), cause.partition()), cause.offset()));
         Function<Header[], HeldResult> withHeaders =
                 headers -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), headers, origin);
         Unread<Record<K, V>> record = new Unread<>(
@@ -125,6 +126,4 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     public boolean persistent() {
         return true;
     }
-
-    private record Origin(String topic, int partition, long offset) implements RecordMetadata {}
 }
