@@ -19,7 +19,7 @@ public enum HeapShare {
     KEY_GAPS(64),
     /** A fetch from one broker, and the unpacked records after which a poll ends. */
     POLL(64, 8),
-    /** A fetch of input from one broker, but at least 1 MiB of {@link #POLL}. */
+    /** A fetch of input from one broker, if that is over 1 MiB. */
     FETCH_OF_INPUT(1024, 8),
     /** One partition's part of a fetch, which a consumer keeps while the partition is paused. */
     FETCH_OF_A_PARTITION(256, 1),

@@ -82,7 +82,7 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
     /** Room beside the records, without which a response would take one more region of G1. */
     private static final int RESPONSE_FIELD_BYTES = 8 << 10;
 
-    /** A little more than a committer appends in twice that time, so that its window does not wait for a batch that lingers. */
+    /** A little more than a committer appends in twice the {@code linger.ms}, so that its window does not wait for a batch that lingers. */
     private static final int RECORDS_PER_LINGER_MS = 2_400;
 
     /** The {@code fetch.max.wait.ms} of a consumer whose fetch in flight may lack partitions; see {@link ReaderConsumers}. */

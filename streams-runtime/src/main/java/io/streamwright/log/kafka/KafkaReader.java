@@ -71,6 +71,9 @@ final class KafkaReader implements LogReader {
     private final Set<TopicPartition> read = new HashSet<>();
 
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
+    /** The caught-up partitions whose ends were asked for since the last fetch. */
+    private final Set<TopicPartition> confirmedEnds = new HashSet<>();
+
     /** What the next poll throws, because the call that met it had a result to return. */
     private @Nullable RuntimeException deferredFailure;
     // Volatile: set by the owner, read when client instance ids are fetched.
@@ -305,6 +308,8 @@ final class KafkaReader implements LogReader {
         positions.putAll(poll.reached());
         read.addAll(poll.reached().keySet());
         poll.reached().keySet().forEach(this::updateStableEnd);
+        confirmedEnds.clear();
+
         // The next poll finds these two again, unless the caller has sought or cleared the interrupt.
         if (failure != null
                 && !(failure instanceof OffsetOutOfRangeException || failure instanceof InterruptException)) {
@@ -376,8 +381,12 @@ final class KafkaReader implements LogReader {
     @Override
     public OptionalLong lag(TopicPartition partition) {
         checkOpen();
-        if (!stableEnds.containsKey(partition)) {
+        @Nullable Long known = stableEnds.get(partition);
+        if (known == null) {
             updateStableEnd(partition); // nothing fetched yet; the position may already be the end
+        } else if (known <= position(partition) && confirmedEnds.add(partition)) {
+            updateStableEnd(partition); // a response that other partitions have filled brings only the new end
+            stableEnds.putIfAbsent(partition, known);
         }
         @Nullable Long end = stableEnds.get(partition);
         return end == null ? OptionalLong.empty() : OptionalLong.of(Math.max(0, end - position(partition)));

@@ -16,9 +16,10 @@ import java.util.OptionalInt;
 record PollLimits(int records, int bytes, int stepRecords, long stepBytes) {
     /**
      * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
-     * collector copies while they wait, and G1 answers that with a larger heap. So a poll of input is usually one step.
+     * collector copies while they wait, and G1 answers that with a larger heap.  But a poll should reach the other side of a join
+     * behind a burst as often as that of Kafka Streams does, which has as many.
      */
-    private static final int INPUT_RECORDS = 500;
+    private static final int INPUT_RECORDS = 1_000;
 
     /** Enough to hide the fixed cost of a consumer's poll. */
     private static final int MAX_STEP_RECORDS = 500;

@@ -117,7 +117,7 @@ final class KafkaLogSettingsTest {
                 .containsEntry("fetch.max.wait.ms", "2")
                 .containsEntry("max.poll.records", "4");
         assertThat(reader(settings, Purpose.INPUT)).containsEntry("max.poll.records", 500);
-        assertThat(settings.pollLimits(ReaderOptions.DEFAULT).records()).isEqualTo(500);
+        assertThat(settings.pollLimits(ReaderOptions.DEFAULT).records()).isEqualTo(1_000);
     }
 
     @Test

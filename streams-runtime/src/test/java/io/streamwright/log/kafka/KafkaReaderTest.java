@@ -53,6 +53,8 @@ final class KafkaReaderTest {
 
     private final Map<Integer, RuntimeException> failuresAfter = new HashMap<>();
     private int calls;
+    private long unfetchedRecords;
+
     private final KafkaReader reader = open();
 
     static Stream<Arguments> twoCalls() {
@@ -81,6 +83,18 @@ final class KafkaReaderTest {
 
         assertThat(offsets).isEqualTo(range(0, END_OFFSET));
         assertThat(thrown).containsOnly(refused);
+    }
+
+    @Test
+    void responseBringsOnlyANewEnd_caughtUpPartitionLagsAgain() {
+        reader.seek(PARTITION, END_OFFSET - 1);
+        poll();
+        assertThat(reader.lag(PARTITION)).hasValue(0);
+
+        unfetchedRecords = 7;
+
+        assertThat(poll()).isEmpty();
+        assertThat(reader.lag(PARTITION)).hasValue(7);
     }
 
     @Test
@@ -222,7 +236,7 @@ final class KafkaReaderTest {
         @Override
         public synchronized OptionalLong currentLag(TopicPartition partition) {
             call(() -> {});
-            return OptionalLong.of(END_OFFSET - next);
+            return OptionalLong.of(END_OFFSET + unfetchedRecords - next);
         }
 
         @Override
