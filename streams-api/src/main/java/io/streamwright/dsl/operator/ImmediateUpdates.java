@@ -82,7 +82,6 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
     }
 
     private void enqueue(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded) {
-
         long timestamp = change.timestamp() < 0 ? cause.timestamp() : change.timestamp();
         HeldUpdate<K, V> update =
                 HeldUpdates.of(change.before(), change.after(), cause, timestamp, OperatorNotes.of(context));

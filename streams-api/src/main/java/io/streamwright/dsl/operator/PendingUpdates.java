@@ -34,7 +34,6 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = OperatorNotes.of(context);
-
         this.sendsOldValues = sendsOldValues;
         this.cache = this.context.createUpdateCache();
     }

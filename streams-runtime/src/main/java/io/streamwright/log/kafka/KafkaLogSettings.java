@@ -177,8 +177,8 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
     }
 
     /**
-     * A response is one array, which lives until its slowest partition is processed. By then G1 frees it only after marking the whole heap,
-     * and rather grows that. So a response has the records of few partitions.
+     * A response is one array, which lives until its slowest partition is processed. After so long, G1 frees it only when it marks
+     * the whole heap, and grows the heap until then. So a response is kept small enough to have the records of few partitions.
      */
     private static long inputFetchBytes() {
         return Math.max(1 << 20, HeapShare.FETCH_OF_INPUT.bytes()) - RESPONSE_FIELD_BYTES;

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rule: compaction waits while it would neither free space nor speed up reads.</b> That holds for the rows of a join, which
  * are written once and read only while they are in memory. New rows earn a credit. Replaced rows, expiry and reads of the disk use it up.
  *
+ * <p>Finished files need this too, since each has the window header and so overlaps all others. Without it, a backlog of a join writes
+ * five times as many bytes.
+ *
  * <p>RocksDB still compacts level 0 when it exceeds {@code max_bytes_for_level_base}, which bounds the extra space.
  * docs/internals/state.md explains this policy together with those of the heap.
  *

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -213,24 +214,12 @@ class MainLanesTest {
     void oneIdOfAnEarlierRunCannotBeFenced_mostOthersAre() {
         String unreachable = CommitterIds.prefix("app", "instance") + 10;
         Set<Object> fenced = new HashSet<>();
-        var member = new SteppedCommitters(
-                cluster,
-                "instance",
-                directory,
-                any -> any,
-                support -> Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
-                    if (method.equals("fence") && arguments[0] instanceof Set<?> some) {
-                        if (some.contains(unreachable)) {
-                            throw new TimeoutException("no response");
-                        }
-                        fenced.addAll(some);
-                    }
-                    return call.get();
-                }),
-                topics -> topics);
-        var queue = new CommitQueue(
-                Gathering::new, new AppendCost(), MainLanes.Limits.UNDIVIDED, time::monotonicMs, List.of());
-        var ids = new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
+        ParkedIds ids = idsWithFences(some -> {
+            if (some.contains(unreachable)) {
+                throw new TimeoutException("no response");
+            }
+            fenced.addAll(some);
+        });
         ids.sequence(0, () -> 1).closeTransactions();
 
         long unused = ids.step(time.monotonicMs());
@@ -241,7 +230,30 @@ class MainLanesTest {
     @Test
     void laneOpensWhileTheIdsOfAnEarlierRunAreFencedAgain_itTakesAnotherThatTheNextRunEnds() {
         List<ProducerSource> lanes = new ArrayList<>();
-        List<Object> fenced = new ArrayList<>();
+        List<Set<?>> fenced = new ArrayList<>();
+        ParkedIds ids = idsWithFences(some -> {
+            fenced.add(some);
+            if (fenced.size() == 1) {
+                throw new TimeoutException("no response");
+            }
+            if (fenced.size() == 2) {
+                lanes.get(2).open().close();
+            }
+        });
+        IntStream.range(0, 3).forEach(committer -> lanes.add(ids.sequence(committer, () -> 3)));
+        lanes.get(0).closeTransactions();
+
+        long unused = ids.step(time.monotonicMs());
+
+        String taken = lanes.get(2).toString();
+        assertThat(taken)
+                .isIn(IntStream.range(0, CommitterSettings.SHARED_IDS)
+                        .mapToObj(number -> CommitterIds.prefix("app", "instance") + number)
+                        .toList());
+        assertThat(fenced.subList(1, fenced.size())).isNotEmpty().noneMatch(some -> some.contains(taken));
+    }
+
+    private ParkedIds idsWithFences(Consumer<Set<?>> beforeFence) {
         var member = new SteppedCommitters(
                 cluster,
                 "instance",
@@ -249,28 +261,14 @@ class MainLanesTest {
                 any -> any,
                 support -> Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
                     if (method.equals("fence")) {
-                        fenced.add(arguments[0]);
-                        if (fenced.size() == 1) {
-                            throw new TimeoutException("no response");
-                        }
-                        if (fenced.size() == 2) {
-                            lanes.get(2).open().close();
-                        }
+                        beforeFence.accept((Set<?>) arguments[0]);
                     }
                     return call.get();
                 }),
                 topics -> topics);
         var queue = new CommitQueue(
                 Gathering::new, new AppendCost(), MainLanes.Limits.UNDIVIDED, time::monotonicMs, List.of());
-        var ids = new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
-        IntStream.range(0, 3).forEach(committer -> lanes.add(ids.sequence(committer, () -> 3)));
-        lanes.get(0).closeTransactions();
-
-        long unused = ids.step(time.monotonicMs());
-
-        assertThat(member.resources.settings().sharedIds("instance"))
-                .contains(lanes.get(2).toString());
-        assertThat(((Set<?>) fenced.get(1)).contains(lanes.get(2).toString())).isFalse();
+        return new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
     }
 
     @ParameterizedTest(name = "heap={0} MiB, direct={1} MiB")
