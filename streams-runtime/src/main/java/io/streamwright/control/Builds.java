@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,13 +17,13 @@ import java.util.stream.Stream;
  * @param stores the recorded stores
  */
 public record Builds(Map<String, StoreRecord> stores) {
-    private static final String FILLED = "filled";
+    private static final Note<Long> FILLED = Note.ofNumber("filled");
     private static final Splitter ITEMS = Splitter.on(',').omitEmptyStrings();
 
     /** Returns the next record of a store, with the id of its last fill. */
     public StoreRecord noteIn(StoreRecord next, String store, Fill fill) {
-        Set<String> id = fill.targets().contains(store) ? Set.of(Long.toString(fill.id())) : fillOf(store);
-        return id.isEmpty() ? next : next.noting(FILLED, id);
+        Optional<Long> id = fill.targets().contains(store) ? Optional.of(fill.id()) : fillOf(store);
+        return id.map(last -> next.noting(FILLED, last)).orElse(next);
     }
 
     public String list(Collection<String> names) {
@@ -52,11 +52,11 @@ public record Builds(Map<String, StoreRecord> stores) {
     }
 
     private String itemOf(String store) {
-        return fillOf(store).stream().map(id -> store + "@" + id).findAny().orElse(store);
+        return fillOf(store).map(id -> store + "@" + id).orElse(store);
     }
 
-    private Set<String> fillOf(String store) {
-        StoreRecord record = stores.get(store);
-        return record == null ? Set.of() : record.noted(FILLED);
+    private Optional<Long> fillOf(String store) {
+        return Optional.ofNullable(stores.get(store))
+                .flatMap(record -> record.notes().get(FILLED));
     }
 }

@@ -1,9 +1,6 @@
 package io.streamwright.control;
 
 import com.google.common.base.Enums;
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -69,14 +66,10 @@ public final class EditMarks {
     }
 
     public static EditMarks in(Map<String, StoreRecord> records) {
-        StoreRecord entry = records.get(NAME);
-        return new EditMarks(
-                entry == null ? Map.of() : Map.copyOf(Maps.transformValues(entry.notes(), EditMarks::parse)));
-    }
-
-    private static Map<String, Long> parse(String note) {
-        return ImmutableMap.copyOf(
-                Maps.transformValues(Splitter.on(',').withKeyValueSeparator(':').split(note), Long::valueOf));
+        Notes notes =
+                Optional.ofNullable(records.get(NAME)).map(StoreRecord::notes).orElse(Notes.NONE);
+        return new EditMarks(Maps.toMap(
+                notes.names(), place -> notes.get(Note.ofNumbersByName(place)).orElseThrow()));
     }
 
     /** Returns the entry, with the mark that an earlier release has had the state until now. */
@@ -194,15 +187,11 @@ public final class EditMarks {
 
         /** Returns the entry; empty if there are no marks. */
         public Optional<StoreRecord> toRecord() {
-            return byPlace.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(StoreRecord.ofNotes(
-                            Map.of(),
-                            Maps.transformValues(
-                                    byPlace,
-                                    marks -> Joiner.on(',')
-                                            .withKeyValueSeparator(':')
-                                            .join(marks))));
+            Notes notes = Notes.NONE;
+            for (Map.Entry<String, Map<String, Long>> place : byPlace.entrySet()) {
+                notes = notes.with(Note.ofNumbersByName(place.getKey()), place.getValue());
+            }
+            return byPlace.isEmpty() ? Optional.empty() : Optional.of(StoreRecord.ofNotes(Map.of(), notes));
         }
     }
 }

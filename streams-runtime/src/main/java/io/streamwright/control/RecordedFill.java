@@ -1,12 +1,10 @@
 package io.streamwright.control;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -31,6 +29,16 @@ public record RecordedFill(
     /** No store can have this name. */
     static final String NAME = "application fill";
 
+    private static final Note<Long> ID = Note.ofNumber("id");
+    private static final Note<Set<String>> TARGETS = Note.ofSet("targets");
+    private static final Note<Set<String>> CLEARED = Note.ofSet("cleared");
+    private static final Note<Set<String>> QUIET = Note.ofSet("quiet");
+    private static final Note<Map<TopicPartition, Long>> OUTDATED_BELOW = Note.ofOffsets("outdated.below");
+    private static final Note<String> TOPOLOGY = Note.ofText("topology");
+    private static final Note<Map<TopicPartition, Long>> TOOL_OFFSETS = Note.ofOffsets("tool.offsets");
+    private static final Note<Set<String>> EARLIER = Note.ofSet("earlier");
+    private static final Note<Set<String>> RACING = Note.ofSet("racing");
+
     /** Describes a fill that follows no other. */
     public RecordedFill(
             Fill fill, String topology, Map<String, Integer> inputs, Map<TopicPartition, Long> toolOffsets) {
@@ -38,20 +46,24 @@ public record RecordedFill(
     }
 
     public static Optional<RecordedFill> in(Map<String, StoreRecord> records) {
-        return Optional.ofNullable(records.get(NAME))
-                .filter(entry -> entry.notes().containsKey("id"))
-                .map(entry -> new RecordedFill(
+        return Optional.ofNullable(records.get(NAME)).flatMap(RecordedFill::of);
+    }
+
+    private static Optional<RecordedFill> of(StoreRecord entry) {
+        Notes notes = entry.notes();
+        return notes.get(ID)
+                .map(id -> new RecordedFill(
                         new Fill(
-                                Long.parseLong(entry.notes().getOrDefault("id", "")),
-                                entry.noted("targets"),
-                                entry.noted("cleared"),
-                                entry.noted("quiet"),
-                                offsets(entry.noted("outdated.below"))),
-                        entry.isCopy() ? "" : entry.notes().getOrDefault("topology", ""),
+                                id,
+                                notes.get(TARGETS).orElse(Set.of()),
+                                notes.get(CLEARED).orElse(Set.of()),
+                                notes.get(QUIET).orElse(Set.of()),
+                                notes.get(OUTDATED_BELOW).orElse(Map.of())),
+                        entry.isCopy() ? "" : notes.get(TOPOLOGY).orElse(""),
                         entry.inputs(),
-                        offsets(entry.noted("tool.offsets")),
-                        entry.noted("earlier"),
-                        entry.noted("racing")));
+                        notes.get(TOOL_OFFSETS).orElse(Map.of()),
+                        notes.get(EARLIER).orElse(Set.of()),
+                        notes.get(RACING).orElse(Set.of())));
     }
 
     public RecordedFill inTransit(Set<String> earlierTargets, Set<String> racingTargets) {
@@ -82,37 +94,15 @@ public record RecordedFill(
     StoreRecord toRecord() {
         StoreRecord entry = StoreRecord.ofNotes(
                 inputs,
-                Map.of(
-                        "id",
-                        Long.toString(fill.id()),
-                        "targets",
-                        String.join(",", fill.targets()),
-                        "cleared",
-                        String.join(",", fill.cleared()),
-                        "quiet",
-                        String.join(",", fill.quiet()),
-                        "outdated.below",
-                        text(fill.outdatedBelow()),
-                        "topology",
-                        topology,
-                        "tool.offsets",
-                        text(toolOffsets)));
-        StoreRecord withEarlier = earlier.isEmpty() ? entry : entry.noting("earlier", earlier);
-        return racing.isEmpty() ? withEarlier : withEarlier.noting("racing", racing);
-    }
-
-    private static String text(Map<TopicPartition, Long> offsets) {
-        return offsets.entrySet().stream()
-                .map(one -> one.getKey().topic() + ":" + one.getKey().partition() + ":" + one.getValue())
-                .sorted()
-                .collect(Collectors.joining(","));
-    }
-
-    private static Map<TopicPartition, Long> offsets(Set<String> items) {
-        return items.stream()
-                .map(Splitter.on(':')::splitToList)
-                .collect(Collectors.toMap(
-                        parts -> new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))),
-                        parts -> Long.valueOf(parts.get(2))));
+                Notes.NONE
+                        .with(ID, fill.id())
+                        .with(TARGETS, fill.targets())
+                        .with(CLEARED, fill.cleared())
+                        .with(QUIET, fill.quiet())
+                        .with(OUTDATED_BELOW, fill.outdatedBelow())
+                        .with(TOPOLOGY, topology)
+                        .with(TOOL_OFFSETS, toolOffsets));
+        StoreRecord withEarlier = earlier.isEmpty() ? entry : entry.noting(EARLIER, earlier);
+        return racing.isEmpty() ? withEarlier : withEarlier.noting(RACING, racing);
     }
 }

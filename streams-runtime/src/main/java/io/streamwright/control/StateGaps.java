@@ -2,8 +2,8 @@ package io.streamwright.control;
 
 import com.google.common.collect.Sets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * What a shadow's state may lack because of its deployments. It is an entry of the deployment record, and so is saved and reset with the state. A switch removes it.
@@ -15,20 +15,22 @@ public record StateGaps(Set<String> stores, Set<String> abandoned) {
     /** No store can have this name. */
     static final String NAME = "application gaps";
 
+    private static final Note<Set<String>> STORES = Note.ofSet("stores");
+    private static final Note<Set<String>> ABANDONED = Note.ofSet("abandoned");
+
     public static StateGaps in(Map<String, StoreRecord> records) {
-        StoreRecord entry = records.get(NAME);
-        return entry != null
-                ? new StateGaps(entry.noted("stores"), entry.noted("abandoned"))
-                : new StateGaps(Set.of(), Set.of());
+        Notes notes =
+                Optional.ofNullable(records.get(NAME)).map(StoreRecord::notes).orElse(Notes.NONE);
+        return new StateGaps(
+                notes.get(STORES).orElse(Set.of()), notes.get(ABANDONED).orElse(Set.of()));
     }
 
     public void addTo(Map<String, StoreRecord> records) {
         if (!all().isEmpty()) {
             records.put(
                     NAME,
-                    StoreRecord.ofNotes(Map.of(), Map.of())
-                            .noting("stores", new TreeSet<>(stores))
-                            .noting("abandoned", new TreeSet<>(abandoned)));
+                    StoreRecord.ofNotes(
+                            Map.of(), Notes.NONE.with(STORES, stores).with(ABANDONED, abandoned)));
         }
     }
 

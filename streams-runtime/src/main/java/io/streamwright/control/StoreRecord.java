@@ -10,7 +10,6 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreRole;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param grown the inputs that were rescaled, whose older records are no longer in the partitions of their keys; true for one whose
  *     keys the rows have followed by the default partitioner
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
- * @param notes the lines whose names begin with {@code note.}, without that prefix: those of {@code Ancestry}, {@code MissedInput} and {@link RecordedFill}
+ * @param notes what the checks of later starts and of commands need beyond that
  * @param isOrphaned whether the application has since run without the store
  */
 public record StoreRecord(
@@ -55,9 +54,8 @@ public record StoreRecord(
         Optional<Partitioning> partitioning,
         Map<String, Boolean> grown,
         boolean emitsOnClose,
-        Map<String, String> notes,
+        Notes notes,
         boolean isOrphaned) {
-    private static final String NOTE = "note.";
     private static final String REPARTITION = "repartition topic";
     private static final String CHANGELOG = "changelog topic";
     private static final String ORIGINAL = "original";
@@ -69,7 +67,6 @@ public record StoreRecord(
         sources = ImmutableSortedSet.copyOf(sources);
         outputs = ImmutableSortedSet.copyOf(outputs);
         grown = ImmutableSortedMap.copyOf(grown);
-        notes = ImmutableSortedMap.copyOf(notes);
     }
 
     /**
@@ -92,7 +89,7 @@ public record StoreRecord(
     }
 
     /** Returns an entry with notes about the tasks of some inputs. Earlier releases take it for an orphaned topic, and remove it. */
-    static StoreRecord ofNotes(Map<String, Integer> inputs, Map<String, String> notes) {
+    static StoreRecord ofNotes(Map<String, Integer> inputs, Notes notes) {
         return new StoreRecord(
                 CHANGELOG,
                 "",
@@ -155,7 +152,7 @@ public record StoreRecord(
                 partitioning,
                 Map.of(),
                 false,
-                Map.of(),
+                Notes.NONE,
                 false);
     }
 
@@ -180,10 +177,7 @@ public record StoreRecord(
                 Maps.transformValues(
                         LIST.withKeyValueSeparator(':').split(fields.getOrDefault("grown", "")), Boolean::valueOf),
                 Boolean.parseBoolean(fields.get("emits.on.close")),
-                fields.entrySet().stream()
-                        .filter(field -> field.getKey().startsWith(NOTE))
-                        .collect(Collectors.toMap(
-                                field -> field.getKey().substring(NOTE.length()), Map.Entry::getValue)),
+                Notes.parse(fields),
                 Boolean.parseBoolean(required(fields, "orphaned")));
     }
 
@@ -220,10 +214,7 @@ public record StoreRecord(
                         partitioning.map(Partitioning::toLines).orElse("") + "grown="
                                 + Joiner.on(',').withKeyValueSeparator(':').join(grown),
                         "emits.on.close=" + emitsOnClose,
-                        notes.entrySet().stream()
-                                        .map(note -> NOTE + note.getKey() + "=" + note.getValue() + "\n")
-                                        .collect(Collectors.joining())
-                                + "orphaned=" + isOrphaned)
+                        notes.toLines() + "orphaned=" + isOrphaned)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -249,10 +240,7 @@ public record StoreRecord(
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
-    /** Returns this record with a note that lists some items. */
-    public StoreRecord noting(String name, Collection<String> items) {
-        Map<String, String> all = new HashMap<>(notes);
-        all.put(name, String.join(",", items));
+    public <T> StoreRecord noting(Note<T> note, T value) {
         return new StoreRecord(
                 shape,
                 topic,
@@ -265,13 +253,13 @@ public record StoreRecord(
                 partitioning,
                 grown,
                 emitsOnClose,
-                all,
+                notes.with(note, value),
                 isOrphaned);
     }
 
-    /** Returns the items of a note that is a list; none if it is missing. */
-    public Set<String> noted(String name) {
-        return ImmutableSortedSet.copyOf(LIST.split(notes.getOrDefault(name, "")));
+    /** Returns this record with another's value of a note, if that has one. */
+    public <T> StoreRecord keeping(Note<T> note, StoreRecord other) {
+        return other.notes.get(note).map(value -> noting(note, value)).orElse(this);
     }
 
     public StoreRecord orphaned() {

@@ -74,7 +74,7 @@ final class EntryTest {
                 Optional.of(rows),
                 Map.of("in", true),
                 true,
-                Map.of("reads", "x,y"),
+                Notes.NONE.with(Note.ofSet("reads"), Set.of("y", "x")),
                 false);
 
         assertThat(store.copied(topic -> "new-" + topic).grown()).containsOnlyKeys("new-in");

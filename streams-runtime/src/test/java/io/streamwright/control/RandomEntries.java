@@ -131,7 +131,7 @@ final class RandomEntries {
                 maybe(this::partitioning),
                 byName(this::flag),
                 flag(),
-                byName(this::name),
+                Notes.NONE.with(Note.ofSet(name()), names()).with(Note.ofNumbersByName(name()), byName(this::number)),
                 flag());
     }
 

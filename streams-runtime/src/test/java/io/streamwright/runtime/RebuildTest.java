@@ -14,6 +14,7 @@ import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Notes;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.dsl.operator.AggregateTable;
@@ -466,7 +467,7 @@ final class RebuildTest {
                 Optional.empty(),
                 Map.of(),
                 false,
-                Map.of(),
+                Notes.NONE,
                 store.isOrphaned());
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
@@ -21,8 +22,8 @@ import java.util.stream.Collectors;
  * @param stores those of the tables before it
  */
 public record Ancestry(String operators, Set<String> stores) {
-    private static final String OPERATORS = "operators";
-    private static final String STORES = "tables";
+    private static final Note<String> OPERATORS = Note.ofText("operators");
+    private static final Note<Set<String>> STORES = Note.ofSet("tables");
 
     /** Returns the ancestry of each table, by its node. */
     static Map<String, Ancestry> of(Tables tables) {
@@ -51,8 +52,10 @@ public record Ancestry(String operators, Set<String> stores) {
 
     /** Returns the recorded ancestry; empty for a store of an earlier release, and one that no table feeds. */
     public static Optional<Ancestry> in(StoreRecord store) {
-        return Optional.ofNullable(store.notes().get(OPERATORS))
-                .map(operators -> new Ancestry(operators, store.noted(STORES)));
+        return store.notes()
+                .get(OPERATORS)
+                .map(operators ->
+                        new Ancestry(operators, store.notes().get(STORES).orElse(Set.of())));
     }
 
     /** Notes it in the records of the stores that are fed by tables. */
@@ -64,8 +67,8 @@ public record Ancestry(String operators, Set<String> stores) {
                     .filter(any -> table.isDerived())
                     .ifPresent(store -> records.computeIfPresent(
                             store,
-                            (name, record) -> record.noting(OPERATORS, List.of(own.operators))
-                                    .noting(STORES, own.stores)));
+                            (name, record) ->
+                                    record.noting(OPERATORS, own.operators).noting(STORES, own.stores)));
         }
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.GeneratedNames;
+import io.streamwright.control.Notes;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StoreRecord;
@@ -111,7 +112,7 @@ record DeclaredStore(
                 Optional.of(partitioning),
                 Map.of(),
                 content.emitsOnClose(),
-                Map.of(),
+                Notes.NONE,
                 false);
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.change.deploy;
 
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.CallSite;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells operators of one kind apart by the methods that have created them, such as {@code join} and {@code leftJoin}. Immutable. */
 final class DslMethods {
-    private static final String NOTE = "methods";
+    private static final Note<List<String>> NOTE = Note.ofList("methods");
     private static final Set<String> PASSING_RECORDS_ON = Set.of("peek", "repartition", "suppress", "writeTo");
 
     private final Tables tables;
@@ -59,7 +60,7 @@ final class DslMethods {
     static boolean differ(@Nullable StoreRecord before, @Nullable StoreRecord now) {
         return before != null
                 && now != null
-                && before.notes().containsKey(NOTE)
+                && before.notes().get(NOTE).isPresent()
                 && !Objects.equals(before.notes().get(NOTE), now.notes().get(NOTE));
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -27,15 +28,12 @@ record MissedInput(
         TaskLayout layout,
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
         Map<String, StoreRecord> before) {
-    private static final String STOPPED_AT = "stopped.at";
+    private static final Note<Map<String, Long>> STOPPED_AT = Note.ofNumbersByName("stopped.at");
 
     StoreRecord orphan(StoreRecord store) {
         return store.isOrphaned()
                 ? store
-                : store.orphaned()
-                        .noting(
-                                STOPPED_AT,
-                                inputsOf(store).stream().map(this::positionOf).toList());
+                : store.orphaned().noting(STOPPED_AT, Maps.toMap(inputsOf(store), this::positionOf));
     }
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
@@ -56,13 +54,14 @@ record MissedInput(
     }
 
     private boolean wasRead(String topic, StoreRecord orphan) {
-        return orphan.notes().containsKey(STOPPED_AT)
-                ? !orphan.noted(STOPPED_AT).contains(positionOf(topic))
+        return orphan.notes()
+                .get(STOPPED_AT)
+                .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
                 // An earlier release has noted no offsets.
-                : before.values().stream()
+                .orElseGet(() -> before.values().stream()
                         .anyMatch(other -> other.isStore()
                                 && !other.isOrphaned()
-                                && other.sources().contains(topic));
+                                && other.sources().contains(topic)));
     }
 
     /** Leaves out the inputs of the joins that only look a table up. */
@@ -82,10 +81,9 @@ record MissedInput(
         return Sets.union(store.sources(), store.inputs().keySet());
     }
 
-    private String positionOf(String topic) {
-        return topic + ":"
-                + Maps.filterKeys(committed.get(), input -> input.topic().equals(topic)).values().stream()
-                        .mapToLong(OffsetAndMetadata::offset)
-                        .sum();
+    private long positionOf(String topic) {
+        return Maps.filterKeys(committed.get(), input -> input.topic().equals(topic)).values().stream()
+                .mapToLong(OffsetAndMetadata::offset)
+                .sum();
     }
 }

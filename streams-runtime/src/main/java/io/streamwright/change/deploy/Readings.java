@@ -7,13 +7,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogErrors;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Readings {
     private static final Logger LOG = LoggerFactory.getLogger(Readings.class);
-    private static final String NOTE = "reads";
+    private static final Note<Set<String>> NOTE = Note.ofSet("reads");
     private static final int MAX_RECORDED = 1_024;
     private static final long CLOSE_WAIT_MS = 5_000;
 
@@ -51,7 +51,7 @@ public final class Readings {
     }
 
     static Set<String> in(@Nullable StoreRecord store) {
-        return store == null ? Set.of() : store.noted(NOTE);
+        return store == null ? Set.of() : store.notes().get(NOTE).orElse(Set.of());
     }
 
     /** Adds facts until the topic has {@code limit}, since each key of a map looks like a field. */
@@ -78,7 +78,7 @@ public final class Readings {
         }
         Set<String> all = Sets.union(in(before), facts.held);
         Set<String> kept = Sets.difference(all.size() > MAX_RECORDED ? facts.held : all, facts.refuted);
-        return all.isEmpty() ? store : store.noting(NOTE, new TreeSet<>(kept));
+        return all.isEmpty() ? store : store.noting(NOTE, kept);
     }
 
     /** Records further facts as soon as they are learned. */

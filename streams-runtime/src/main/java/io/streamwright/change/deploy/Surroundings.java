@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.hash.Hashing;
 import io.streamwright.control.GeneratedNames;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
  * chosen names and their inputs, and so does not change when operators are only renumbered.
  */
 final class Surroundings {
-    private static final String NOTE = "surroundings";
+    private static final Note<String> NOTE = Note.ofText("surroundings");
 
     private Surroundings() {}
 
@@ -30,7 +31,7 @@ final class Surroundings {
         topology.stores().forEach((name, store) -> {
             if (GeneratedNames.isGenerated(name)) {
                 records.computeIfPresent(
-                        name, (any, record) -> record.noting(NOTE, List.of(hash(store.processors(), topology, flow))));
+                        name, (any, record) -> record.noting(NOTE, hash(store.processors(), topology, flow)));
             }
         });
     }
@@ -69,7 +70,6 @@ final class Surroundings {
 
     /** Returns whether two records have the same surroundings; empty if the older is of a release that noted none. */
     static Optional<Boolean> match(StoreRecord old, StoreRecord next) {
-        return Optional.ofNullable(old.notes().get(NOTE))
-                .map(hash -> hash.equals(next.notes().get(NOTE)));
+        return old.notes().get(NOTE).map(hash -> next.notes().get(NOTE).equals(Optional.of(hash)));
     }
 }

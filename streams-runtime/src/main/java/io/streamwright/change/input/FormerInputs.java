@@ -1,12 +1,11 @@
 package io.streamwright.change.input;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.client.SubstituteId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,19 +17,19 @@ import org.apache.kafka.common.Uuid;
 /**
  * Remembers that a store may have rows which reading its present inputs does not give again. A shadow gets those only from a savepoint.
  *
- * <p>A {@link StoreRecord} notes the ids of its inputs as {@code TOPIC:ID}, and the last such finding as {@code SOURCE:TIME}. Another
+ * <p>A {@link StoreRecord} notes the ids of its inputs, and the source and time of the last such finding. Another
  * application thus has the same note only from a savepoint that was taken afterwards.
  */
 public final class FormerInputs {
-    private static final String IDS = "input.ids";
-    private static final String LAST = "former.input";
-    private static final String ADOPTED = "adopted";
+    private static final Note<Map<String, Uuid>> IDS = Note.ofIdsByName("input.ids");
+    private static final Note<Map<String, Long>> LAST = Note.ofNumbersByName("former.input");
+    private static final Note<Long> ADOPTED = Note.ofNumber("adopted");
 
     private FormerInputs() {}
 
     /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams or an earlier release. */
     public static StoreRecord adopted(StoreRecord store, long nowMs) {
-        return store.noting(ADOPTED, Set.of(Long.toString(nowMs)));
+        return store.noting(ADOPTED, nowMs);
     }
 
     /**
@@ -38,11 +37,11 @@ public final class FormerInputs {
      * inputs may or may not be all that they have had.
      */
     public static Set<String> adoptedBeyond(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
-        Set<String> had = shadow.values().stream()
-                .flatMap(store -> store.noted(ADOPTED).stream())
+        Set<Long> had = shadow.values().stream()
+                .flatMap(store -> store.notes().get(ADOPTED).stream())
                 .collect(Collectors.toSet());
         Predicate<StoreRecord> isBeyond = store -> InputReaders.areNotedIn(store)
-                ? !had.containsAll(store.noted(ADOPTED))
+                ? !store.notes().get(ADOPTED).map(had::contains).orElse(true)
                 : store.isStore()
                         && (store.hasOwnChangelog() || store.topic().isEmpty()); // an earlier release still runs it
         return new TreeSet<>(Maps.filterValues(original, store -> !store.isOrphaned() && isBeyond.test(store))
@@ -51,11 +50,9 @@ public final class FormerInputs {
 
     /** Notes the lasting ones among the ids of a store's inputs. */
     public static StoreRecord withIds(StoreRecord store, Map<String, Uuid> ids) {
-        List<String> known = Maps.filterKeys(ids, InputReaders.notedIn(store)::containsKey).entrySet().stream()
-                .filter(id -> !id.getValue().equals(Uuid.ZERO_UUID) && !SubstituteId.isSubstitute(id.getValue()))
-                .map(id -> id.getKey() + ":" + id.getValue())
-                .sorted()
-                .toList();
+        Map<String, Uuid> known = Maps.filterValues(
+                Maps.filterKeys(ids, InputReaders.notedIn(store)::containsKey),
+                id -> !id.equals(Uuid.ZERO_UUID) && !SubstituteId.isSubstitute(id));
         return known.isEmpty() ? store : store.noting(IDS, known);
     }
 
@@ -65,12 +62,7 @@ public final class FormerInputs {
         Set<String> lost = Sets.union(
                 Sets.difference(had, InputReaders.notedIn(next).keySet()),
                 Maps.difference(idsIn(before), idsIn(next)).entriesDiffering().keySet());
-        StoreRecord kept = next;
-        for (String note :
-                Sets.intersection(Set.of(ADOPTED, LAST), before.notes().keySet())) {
-            kept = kept.noting(note, before.noted(note));
-        }
-        return noting(kept, lost, nowMs);
+        return noting(next.keeping(ADOPTED, before).keeping(LAST, before), lost, nowMs);
     }
 
     /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */
@@ -88,13 +80,12 @@ public final class FormerInputs {
 
     /** Returns the record of a store whose inputs are not all on record, for a reason that names their origin. */
     public static StoreRecord untraced(StoreRecord store, String origin, long nowMs) {
-        return store.noted(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
+        return store.notes().get(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
     }
 
     private static StoreRecord noting(StoreRecord store, Collection<String> sources, long nowMs) {
         Optional<String> first = sources.stream().sorted().findFirst();
-        return first.map(source -> store.noting(LAST, Set.of(source + ":" + nowMs)))
-                .orElse(store);
+        return first.map(source -> store.noting(LAST, Map.of(source, nowMs))).orElse(store);
     }
 
     private static Set<String> neededBy(StoreRecord store, StoreRecord later) {
@@ -106,24 +97,21 @@ public final class FormerInputs {
                 .rowKeySet();
     }
 
-    private static Map<String, String> idsIn(StoreRecord store) {
-        return Splitter.on(',')
-                .omitEmptyStrings()
-                .withKeyValueSeparator(':')
-                .split(store.notes().getOrDefault(IDS, ""));
+    private static Map<String, Uuid> idsIn(StoreRecord store) {
+        return store.notes().get(IDS).orElse(Map.of());
     }
 
     /** Returns the former inputs of an original's stores that those of a shadow have not had. */
     public static Set<String> lackedBy(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
         return Sets.difference(notesIn(original), notesIn(shadow)).stream()
-                .map(note -> note.substring(0, note.indexOf(':')))
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Set<String> notesIn(Map<String, StoreRecord> stores) {
+    private static Set<Map.Entry<String, Long>> notesIn(Map<String, StoreRecord> stores) {
         return stores.values().stream()
                 .filter(store -> !store.isOrphaned())
-                .flatMap(store -> store.noted(LAST).stream())
+                .flatMap(store -> store.notes().get(LAST).orElse(Map.of()).entrySet().stream())
                 .collect(Collectors.toSet());
     }
 }

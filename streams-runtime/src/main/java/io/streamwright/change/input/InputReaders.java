@@ -1,7 +1,5 @@
 package io.streamwright.change.input;
 
-import com.google.common.base.Enums;
-import com.google.common.base.Splitter;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultimap;
@@ -15,6 +13,7 @@ import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.EditMarks;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
@@ -34,12 +33,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The stores that depend on each input, with their {@link InputUse}. A {@link StoreRecord} notes them as {@code TOPIC:USE}.
+ * The stores that depend on each input, with their {@link InputUse}. A {@link StoreRecord} notes them.
  *
  * @param uses by input and store
  */
 public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
-    private static final String NOTE = "needs";
+    private static final Note<Map<String, InputUse>> NOTE = Note.ofConstantsByName("needs", InputUse.RECORDS);
 
     public static InputReaders of(Blueprint topology, TaskLayout layout, String applicationId) {
         var paths = new Paths(topology, layout, applicationId);
@@ -74,8 +73,8 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         Table<String, String, InputUse> uses = TreeBasedTable.create();
         Maps.filterValues(stores, store -> store.isStore() && !store.isOrphaned())
                 .forEach((name, store) -> Stream.of(store, later.getOrDefault(name, store))
-                        .filter(described -> described.notes().containsKey(NOTE)
-                                && described.sources().equals(store.sources()))
+                        .filter(described ->
+                                areNotedIn(described) && described.sources().equals(store.sources()))
                         .findFirst()
                         .map(InputReaders::notedIn)
                         .orElseGet(() -> Maps.toMap(store.sources(), any -> InputUse.RECORDS))
@@ -92,17 +91,12 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
 
     /** Returns false if an earlier release has described a store. */
     public static boolean areNotedIn(StoreRecord store) {
-        return store.notes().containsKey(NOTE);
+        return store.notes().get(NOTE).isPresent();
     }
 
     /** Returns the inputs from which a store is computed; none if an earlier release has described it. */
     public static Map<String, InputUse> notedIn(StoreRecord store) {
-        return Maps.transformValues(
-                Splitter.on(',')
-                        .omitEmptyStrings()
-                        .withKeyValueSeparator(':')
-                        .split(store.notes().getOrDefault(NOTE, "")),
-                use -> Enums.getIfPresent(InputUse.class, use).or(InputUse.RECORDS));
+        return store.notes().get(NOTE).orElse(Map.of());
     }
 
     /** Returns a copy with the changelogs that no store describes: custom stores, and all of Kafka Streams. They may need any record. */
@@ -121,12 +115,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
 
     /** Notes the inputs of a store in its record, or in that of its changelog. */
     public StoreRecord addTo(StoreRecord record, String store) {
-        return record.noting(
-                NOTE,
-                uses.column(store).entrySet().stream()
-                        .map(use -> use.getKey() + ":" + use.getValue())
-                        .sorted()
-                        .toList());
+        return record.noting(NOTE, uses.column(store));
     }
 
     /** Returns the stores that use an input in one of some ways. */

@@ -3,6 +3,7 @@ package io.streamwright.change.input;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DelaysRecords;
@@ -29,7 +30,7 @@ public enum PresentValue {
     LOAD_FIRST("the rows of a load-first table"),
     CALL("the answers to calls");
 
-    private static final String NOTE = "present.values";
+    private static final Note<Set<PresentValue>> NOTE = Note.ofConstants("present.values", PresentValue.class);
 
     private final String description;
 
@@ -44,9 +45,12 @@ public enum PresentValue {
     /** Returns the stores in use that depend on it. Earlier releases noted none. */
     public Set<String> storesIn(Map<String, StoreRecord> records) {
         return new TreeSet<>(Maps.filterValues(
-                        records,
-                        store -> !store.isOrphaned() && store.noted(NOTE).contains(name()))
+                        records, store -> !store.isOrphaned() && notedIn(store).contains(this))
                 .keySet());
+    }
+
+    private static Set<PresentValue> notedIn(StoreRecord store) {
+        return store.notes().get(NOTE).orElse(Set.of());
     }
 
     /**
@@ -60,11 +64,11 @@ public enum PresentValue {
             Blueprint topology,
             TaskLayout layout,
             String applicationId) {
-        Map<String, String> byNode = new HashMap<>();
+        Map<String, PresentValue> byNode = new HashMap<>();
         topology.subTopologies()
                 .forEach(part -> part.nodes()
-                        .forEach(node -> readBy(node, part.tableJoins())
-                                .ifPresent(value -> byNode.put(node.name(), value.name()))));
+                        .forEach(node ->
+                                readBy(node, part.tableJoins()).ifPresent(value -> byNode.put(node.name(), value))));
         var paths = new InputReaders.Paths(topology, layout, applicationId);
         for (StoreNode store : topology.stores().values()) {
             String name = store.changelog()
@@ -73,9 +77,9 @@ public enum PresentValue {
                     .orElse(store.name());
             // A join's own buffer holds records from before the lookup.
             Set<String> upstream = Sets.difference(paths.nodesOf(store), store.processors());
-            Set<String> values =
+            Set<PresentValue> values =
                     new TreeSet<>(Maps.filterKeys(byNode, upstream::contains).values());
-            Optional.ofNullable(inherited.get(name)).ifPresent(old -> values.addAll(old.noted(NOTE)));
+            Optional.ofNullable(inherited.get(name)).ifPresent(old -> values.addAll(notedIn(old)));
             if (!values.isEmpty() && store.role().kind() != RowKind.CALLS) { // no call is pending at a cut
                 records.computeIfPresent(name, (any, described) -> described.noting(NOTE, values));
             }
