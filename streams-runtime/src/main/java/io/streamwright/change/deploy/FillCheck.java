@@ -1,6 +1,5 @@
 package io.streamwright.change.deploy;
 
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
@@ -11,7 +10,6 @@ import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RowKind;
@@ -24,35 +22,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds the fill with which a deployment starts: none, the recorded one, or a new one. Used for one check.
- *
- * @param before the recorded stores
  */
-record FillCheck(
-        Blueprint topology,
-        TaskLayout layout,
-        String applicationId,
-        LogTopics topics,
-        Set<String> existing,
-        Map<String, StoreRecord> before,
-        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed) {
+final class FillCheck {
+    private final Blueprint topology;
+    private final TaskLayout layout;
+    private final String applicationId;
+    private final AcceptedChanges accepted;
+    private final LogFacts facts;
+    private final Map<String, StoreRecord> before;
+
+    FillCheck(Declaration declared, LogFacts facts) {
+        this.topology = declared.topology();
+        this.layout = declared.layout();
+        this.applicationId = declared.applicationId();
+        this.accepted = declared.accepted();
+        this.facts = facts;
+        this.before = facts.before();
+    }
 
     /** Returns the fill for the stores of the starting topology. It has no targets if lookups only wait for an earlier one. */
-    Optional<RecordedFill> plan(
-            Map<String, StoreRecord> now,
-            Set<String> missingChangelogs,
-            AcceptedChanges accepted,
-            long nowMs,
-            DeploymentReport report) {
-        Optional<RecordedFill> next = choose(now, missingChangelogs, accepted, nowMs, report);
+    Optional<RecordedFill> plan(Map<String, StoreRecord> now, long nowMs, DeploymentReport report) {
+
+        Optional<RecordedFill> next = choose(now, nowMs, report);
         Set<String> earlier = Sets.difference(
                 RecordedFill.in(before).map(RecordedFill::incomplete).orElse(Set.of()),
                 next.map(RecordedFill::fill).orElse(Fill.NONE).targets());
@@ -70,14 +68,10 @@ record FillCheck(
                         .inTransit(awaited, racing));
     }
 
-    private Optional<RecordedFill> choose(
-            Map<String, StoreRecord> now,
-            Set<String> missingChangelogs,
-            AcceptedChanges accepted,
-            long nowMs,
-            DeploymentReport report) {
+    private Optional<RecordedFill> choose(Map<String, StoreRecord> now, long nowMs, DeploymentReport report) {
+
         Optional<RecordedFill> unfinished =
-                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
+                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, facts.existing()));
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
         for (String store : Sets.intersection(former.targets(), now.keySet())) {
             if (topology.tables()
@@ -91,7 +85,7 @@ record FillCheck(
                 .noneMatch(table -> table.isDerived() && table.kind() != TableOperator.Kind.TO_STREAM)) {
             return Optional.empty();
         }
-        StoreChanges changes = changes(now, missingChangelogs);
+        StoreChanges changes = changes(now);
         var owners = new NameOwners(topology, before, now);
         if (unfinished.isPresent()
                 && offsets().canContinue(unfinished.get(), topology)
@@ -119,7 +113,7 @@ record FillCheck(
                 choice.cleared.add(target); // that stage makes the fill wait for their readers
             }
         }
-        long lastId = committed.get().values().stream()
+        long lastId = facts.committed().values().stream()
                 .mapToLong(offset -> FillPlan.lastIdIn(
                         CommittedTime.decode(offset.metadata()).saved()))
                 .reduce(former.id(), Math::max);
@@ -137,7 +131,7 @@ record FillCheck(
     }
 
     private FillOffsets offsets() {
-        return new FillOffsets(committed.get());
+        return new FillOffsets(facts.committed());
     }
 
     /**
@@ -163,10 +157,10 @@ record FillCheck(
     }
 
     /** Kafka Streams and the first release kept no record, so the changelogs must tell which stores they had. */
-    private StoreChanges changes(Map<String, StoreRecord> now, Set<String> missingChangelogs) {
-        Multimap<String, String> consumed = consumed();
+    private StoreChanges changes(Map<String, StoreRecord> now) {
+        Multimap<String, String> consumed = facts.consumed();
         Map<String, StoreRecord> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
-        Set<String> written = written(unrecorded.values().stream()
+        Set<String> written = facts.written(unrecorded.values().stream()
                 .filter(StoreRecord::hasOwnChangelog)
                 .map(StoreRecord::topic)
                 .toList());
@@ -181,54 +175,18 @@ record FillCheck(
                     .anyMatch(withRows::contains);
             boolean isNew = store.topic().isEmpty()
                     ? !before.isEmpty() || consumed.isEmpty()
-                    : missingChangelogs.contains(store.topic()) || !feedsRows;
+                    : facts.missingChangelogs().contains(store.topic()) || !feedsRows;
             (isNew ? added : doubtful).add(name);
         });
-        return new StoreChanges(before, now, added, doubtful, consumed, existing, missingChangelogs);
-    }
-
-    /** Returns those of some internal topics that have records. A reset empties the topics that it cannot delete. */
-    Set<String> written(List<String> names) {
-        Map<TopicPartition, Long> ends = Maps.filterValues(endsOf(names), end -> end > 0);
-        Map<TopicPartition, Long> starts = ends.isEmpty() ? Map.of() : topics.startOffsets(ends.keySet());
-        return Maps.difference(starts, ends).entriesDiffering().keySet().stream()
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
-    }
-
-    /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */
-    Multimap<String, String> consumed() {
-        Multimap<String, String> topicsBySource = HashMultimap.create();
-        layout.tasks()
-                .forEach(task -> task.inputs().forEach((input, source) -> {
-                    OffsetAndMetadata offset = committed.get().get(input);
-                    boolean restores = topology.storeRestoredFrom(input.topic(), applicationId)
-                            .isPresent();
-                    if (offset != null
-                            && offset.offset() > 0
-                            && (restores || !offset.metadata().isEmpty())) {
-                        topicsBySource.put(source, input.topic());
-                    }
-                }));
-        return topicsBySource;
+        return new StoreChanges(before, now, added, doubtful, consumed, facts.existing(), facts.missingChangelogs());
     }
 
     private Map<TopicPartition, Long> unreadEnds(List<String> names) {
         return Maps.filterEntries(
-                endsOf(names),
+                facts.endsOf(names),
                 end -> end.getValue()
-                        > committed
-                                .get()
+                        > facts.committed()
                                 .getOrDefault(end.getKey(), new OffsetAndMetadata(0))
                                 .offset());
-    }
-
-    private Map<TopicPartition, Long> endsOf(List<String> names) {
-        List<TopicPartition> partitions = layout.internalTopics().stream()
-                .filter(topic -> names.contains(topic.name()) && existing.contains(topic.name()))
-                .flatMap(topic -> IntStream.range(0, topic.partitions())
-                        .mapToObj(number -> new TopicPartition(topic.name(), number)))
-                .toList();
-        return partitions.isEmpty() ? Map.of() : topics.endOffsets(partitions);
     }
 }

@@ -25,25 +25,21 @@ import java.util.stream.Collectors;
  * @param now the records of the starting topology
  */
 record GapCheck(
-        FillCheck facts,
-        Map<String, StoreRecord> now,
-        Set<String> missingChangelogs,
-        Fill fill,
-        DeploymentReport report) {
+        Declaration declared, LogFacts facts, Map<String, StoreRecord> now, Fill fill, DeploymentReport report) {
     /** Takes what the start has found impaired before it created its topics, which hide some of those findings. */
     StateGaps find(Set<String> impairedBefore) {
         Set<String> impaired = Sets.union(impairedBefore, report.impaired());
         StateGaps former = StateGaps.in(facts.before());
-        Set<String> stores = facts.topology().stores().keySet();
+        Set<String> stores = declared.topology().stores().keySet();
         Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), impaired)));
-        var flow = new Flow(facts.topology());
+        var flow = new Flow(declared.topology());
         Set<String> reached = facts.consumed().keySet().stream()
                 .flatMap(source -> flow.from(source).stream())
                 .collect(Collectors.toSet());
-        facts.topology().stores().forEach((name, store) -> {
-            Optional<TableOperator> table = facts.topology().tables().ofStore(name);
+        declared.topology().stores().forEach((name, store) -> {
+            Optional<TableOperator> table = declared.topology().tables().ofStore(name);
             boolean isWhole = (table.filter(TableOperator::isDerived)
-                                    .flatMap(facts.topology().tables()::feedOf)
+                                    .flatMap(declared.topology().tables()::feedOf)
                                     .isPresent()
                             && store.hasOwnChangelog()
                             && !report.accepts(AcceptedChanges.Kind.OUTDATED, name))
@@ -64,11 +60,12 @@ record GapCheck(
         StoreRecord old = facts.before().get(store.name());
         StoreRecord next = now.get(store.name());
         boolean hadChangelog = store.changelog()
-                .map(topic -> topic.resolve(facts.applicationId()))
-                .filter(topic -> facts.existing().contains(topic) && !missingChangelogs.contains(topic))
+                .map(topic -> topic.resolve(declared.applicationId()))
+                .filter(topic -> facts.existing().contains(topic)
+                        && !facts.missingChangelogs().contains(topic))
                 .isPresent();
         if (old == null || next == null) {
-            return hadChangelog && isOlder(store.changelog().orElseThrow().resolve(facts.applicationId()));
+            return hadChangelog && isOlder(store.changelog().orElseThrow().resolve(declared.applicationId()));
         }
         // Another instance may have created and recorded it since this one began.
         return !old.isOrphaned()
@@ -80,7 +77,7 @@ record GapCheck(
      * instance writes no row before it has recorded its stores, so other rows are from a savepoint without descriptions.
      */
     private boolean isOlder(String changelog) {
-        return facts.before().containsKey(StoreRecord.nameOfTopic(facts.applicationId(), changelog))
+        return facts.before().containsKey(StoreRecord.nameOfTopic(declared.applicationId(), changelog))
                 || (facts.before().isEmpty()
                         && !facts.written(List.of(changelog)).isEmpty());
     }

@@ -2,17 +2,14 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.Note;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -20,14 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Finds out whether a store's input was processed while the topology lacked the store. The record of an orphaned store notes
  * the sum of each input's committed offsets.
- *
- * @param before the recorded stores
  */
-record MissedInput(
-        Blueprint topology,
-        TaskLayout layout,
-        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
-        Map<String, StoreRecord> before) {
+record MissedInput(Declaration declared, LogFacts facts) {
     private static final Note<Map<String, Long>> STOPPED_AT = Note.ofNumbersByName("stopped.at");
 
     StoreRecord orphan(StoreRecord store) {
@@ -38,7 +29,7 @@ record MissedInput(
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
     Optional<String> conflict(String name, StoreRecord orphan) {
-        StoreNode store = Objects.requireNonNull(topology.stores().get(name));
+        StoreNode store = Objects.requireNonNull(declared.topology().stores().get(name));
         // Records that only wait in a store do not become outdated.
         if (!store.hasOwnChangelog() || store.role().kind().pendingWork().isPresent() || orphan.isOfStreamJoin()) {
             return Optional.empty();
@@ -58,7 +49,7 @@ record MissedInput(
                 .get(STOPPED_AT)
                 .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
                 // An earlier release has noted no offsets.
-                .orElseGet(() -> before.values().stream()
+                .orElseGet(() -> facts.before().values().stream()
                         .anyMatch(other -> other.isStore()
                                 && !other.isOrphaned()
                                 && other.sources().contains(topic)));
@@ -66,12 +57,13 @@ record MissedInput(
 
     /** Leaves out the inputs of the joins that only look a table up. */
     private Set<String> topicsReaching(StoreNode store) {
-        Set<String> writers = topology.tables()
+        Set<String> writers = declared.topology()
+                .tables()
                 .ofStore(store.name())
                 .map(table -> Set.of(table.node()))
                 .orElse(store.processors());
-        Set<String> nodes = new Flow(topology).to(writers);
-        return layout.tasks().stream()
+        Set<String> nodes = new Flow(declared.topology()).to(writers);
+        return declared.layout().tasks().stream()
                 .flatMap(task -> Maps.filterValues(task.inputs(), nodes::contains).keySet().stream())
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
@@ -82,7 +74,7 @@ record MissedInput(
     }
 
     private long positionOf(String topic) {
-        return Maps.filterKeys(committed.get(), input -> input.topic().equals(topic)).values().stream()
+        return Maps.filterKeys(facts.committed(), input -> input.topic().equals(topic)).values().stream()
                 .mapToLong(OffsetAndMetadata::offset)
                 .sum();
     }

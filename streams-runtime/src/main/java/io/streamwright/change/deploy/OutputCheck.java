@@ -46,7 +46,8 @@ final class OutputCheck {
     private static final String BY_NEW_STORE =
             "Give its table a store with a new name, or pass it through a filter with such a store";
 
-    private final FillCheck facts;
+    private final Declaration declared;
+    private final LogFacts facts;
     private final Tables tables;
     private final OutputDescriptions descriptions;
     private final Map<String, OutputPath> paths;
@@ -66,19 +67,20 @@ final class OutputCheck {
     private final Set<String> renewed = new HashSet<>();
 
     OutputCheck(
-            FillCheck facts,
+            Declaration declared,
+            LogFacts facts,
             Map<String, OutputPath> paths,
             UnaryOperator<String> writtenFor,
             OutputDescriptions descriptions,
-            Deployment before,
             Deployment next,
             DeploymentReport report) {
+        this.declared = declared;
         this.facts = facts;
-        this.tables = facts.topology().tables();
+        this.tables = declared.topology().tables();
         this.descriptions = descriptions;
         this.paths = paths;
         this.writtenFor = writtenFor;
-        this.before = before;
+        this.before = facts.image().deployment();
         this.next = next;
         this.report = report;
         Fill planned = next.fill().map(RecordedFill::fill).orElse(Fill.NONE);
@@ -121,7 +123,7 @@ final class OutputCheck {
     /** Until its fill ends, a store that only materializes an operator lacks rows that the output has. */
     private boolean isBehindUnfinishedStore(TableOutput output) {
         return before.fill()
-                .map(former -> new FillOffsets(facts.committed().get()).isFinished(former, facts.existing())
+                .map(former -> new FillOffsets(facts.committed()).isFinished(former, facts.existing())
                         ? former.racing()
                         : former.quiet())
                 .filter(unfinished -> !Collections.disjoint(unfinished, output.stores()))
@@ -160,7 +162,7 @@ final class OutputCheck {
 
     /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */
     private Optional<TableOutput> infer(String name, OutputPath path, TableOutput now) {
-        boolean isNew = facts.topology().outputs(facts.applicationId()).contains(name)
+        boolean isNew = declared.topology().outputs(declared.applicationId()).contains(name)
                 && before.topics()
                         .filter(topics ->
                                 topics.isComplete() && !topics.outputs().contains(name))
@@ -206,7 +208,7 @@ final class OutputCheck {
                     + " is not filled: it is new, and gets the existing rows and open windows of its table"
                     + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
                     + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.remedy(name)));
-        } else if (facts.existing().contains(topic) && StoreCompatibility.hasRecords(facts.topics(), topic)) {
+        } else if (facts.existing().contains(topic) && facts.hasRecords(topic)) {
             // The record forgets a former output in a reset, or in a restore under a new id.
             warn(name, "it is new to this application, but already has records");
         }
@@ -276,8 +278,7 @@ final class OutputCheck {
                 : before.fill().map(RecordedFill::fill).orElse(Fill.NONE).quiet();
         return !isFilled(path)
                 && !targetsFor(name, now, next).containsAll(Sets.difference(targetsFor(name, former, before), quiet))
-                && !new FillOffsets(facts.committed().get())
-                        .isFinished(before.fill().orElseThrow(), facts.existing());
+                && !new FillOffsets(facts.committed()).isFinished(before.fill().orElseThrow(), facts.existing());
     }
 
     /** Returns the targets of a deployment's fill that reach an output. A stream's name lacks the topics that user code chooses. */
@@ -301,7 +302,7 @@ final class OutputCheck {
 
     /** Returns the stores that are filled without retracting anything, and whose rows reach an output through a stream and no other store. */
     private Set<String> replacedBeforeStreams(OutputPath path) {
-        var flow = new Flow(facts.topology());
+        var flow = new Flow(declared.topology());
         Set<String> upstream = flow.to(path.tables().stream()
                 .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
                         && table.store().isEmpty())
@@ -365,7 +366,7 @@ final class OutputCheck {
         }
         return store.hasOwnChangelog()
                 ? facts.topics().endOffsets(partitionsOf(store))
-                : Maps.transformValues(facts.committed().get(), OffsetAndMetadata::offset);
+                : Maps.transformValues(facts.committed(), OffsetAndMetadata::offset);
     }
 
     private void add(
@@ -431,7 +432,7 @@ final class OutputCheck {
     }
 
     private boolean isFilled(OutputPath path) {
-        var names = new FillPlan(facts.topology(), Fill.NONE);
+        var names = new FillPlan(declared.topology(), Fill.NONE);
         return Stream.concat(path.stores().stream(), path.streams().stream().map(names::nameOf))
                 .anyMatch(Sets.difference(fill.targets(), fill.quiet())::contains);
     }
@@ -476,7 +477,7 @@ final class OutputCheck {
 
     private boolean hasConsumedInput(OutputPath path) {
         return !Collections.disjoint(
-                new Flow(facts.topology()).to(Set.of(path.sink())),
+                new Flow(declared.topology()).to(Set.of(path.sink())),
                 facts.consumed().keySet());
     }
 

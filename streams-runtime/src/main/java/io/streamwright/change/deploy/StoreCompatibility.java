@@ -2,42 +2,18 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.PartitionChanges;
-import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.StoreRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.topology.StoreRole;
 import java.util.Collections;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a store can safely reuse the state that earlier runs of the application left under its name.
- * Thread-safe.
  */
-final class StoreCompatibility {
-    private final LogTopics topics;
-    private final Supplier<Map<TopicPartition, OffsetAndMetadata>> lastCommitted;
-    private final Set<String> existingTopics;
-    private final Map<String, Integer> inputs;
-
-    StoreCompatibility(
-            LogTopics topics,
-            Supplier<Map<TopicPartition, OffsetAndMetadata>> lastCommitted,
-            Set<String> existingTopics,
-            TaskLayout layout) {
-        this.topics = topics;
-        this.lastCommitted = lastCommitted;
-        this.existingTopics = existingTopics;
-        this.inputs = layout.inputPartitions(any -> true);
-    }
+record StoreCompatibility(Declaration declared, LogFacts facts) {
 
     /**
      * Returns why the store would give wrong results with its existing state, with a remedy; empty if it is compatible.
@@ -53,14 +29,14 @@ final class StoreCompatibility {
             return missingRows(store, now);
         }
         if (hasLostChangelog(before, now)) {
-            return !before.isOrphaned() && hasProcessed(now.sources())
+            return !before.isOrphaned() && facts.hasProcessed(now.sources())
                     ? Optional.of("its changelog " + now.topic()
                             + " was deleted or recreated, but the input offsets were kept")
                     : missingRows(store, now);
         }
         return changedShape(before, now)
                 .or(() -> changedOwner(before, now).filter(any -> inheritsRows))
-                .or(() -> changedPartitions(before, now).filter(any -> !before.isOrphaned() || mayHaveRows(now)))
+                .or(() -> changedPartitions(before, now).filter(any -> !before.isOrphaned() || facts.mayHaveRows(now)))
                 .or(() -> changedTopic(before, now));
     }
 
@@ -72,29 +48,15 @@ final class StoreCompatibility {
                                 now.shape().startsWith(type) && !before.shape().startsWith(type))
                 && now.hasOwnChangelog()
                 && now.topic().equals(before.topic())
-                && mayHaveRows(now);
-    }
-
-    /** Returns whether an earlier run may have written to a store. */
-    boolean mayHaveRows(StoreRecord store) {
-        if (!existingTopics.contains(store.topic())) {
-            return store.topic().isEmpty() && hasProcessed(store.sources());
-        }
-        return hasRecords(topics, store.topic());
-    }
-
-    /** Returns whether an existing topic has records. */
-    static boolean hasRecords(LogTopics topics, String topic) {
-        int count = topics.partitionCounts(Set.of(topic)).getOrDefault(topic, 0);
-        List<TopicPartition> partitions = partitionsOf(topic, count);
-        return !topics.startOffsets(partitions).equals(topics.endOffsets(partitions));
+                && facts.mayHaveRows(now);
     }
 
     private Optional<String> missingRows(DeclaredStore store, StoreRecord now) {
         return store.content()
                 .tableTopic()
-                .filter(source ->
-                        now.hasOwnChangelog() && !existingTopics.contains(now.topic()) && hasProcessed(Set.of(source)))
+                .filter(source -> now.hasOwnChangelog()
+                        && !facts.existing().contains(now.topic())
+                        && facts.hasProcessed(Set.of(source)))
                 .map(source -> "its changelog does not exist, so the table would lack the rows of topic " + source
                         + " that were already consumed. If it was renamed, give it its old name; or restore it from that topic with"
                         + " topology.optimization=reuse.ktable.source.topics");
@@ -106,7 +68,7 @@ final class StoreCompatibility {
                 && !before.topicId().equals(now.topicId());
         return now.hasOwnChangelog()
                 && now.topic().equals(before.topic())
-                && (isRecreated || !existingTopics.contains(now.topic()));
+                && (isRecreated || !facts.existing().contains(now.topic()));
     }
 
     private static Optional<String> changedShape(StoreRecord before, StoreRecord now) {
@@ -119,7 +81,9 @@ final class StoreCompatibility {
     private Optional<String> changedOwner(StoreRecord before, StoreRecord now) {
         // If the old sources are no longer read, the input topic was replaced on purpose.
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
-                && !Collections.disjoint(before.sources(), inputs.keySet());
+                && !Collections.disjoint(
+                        before.sources(),
+                        declared.layout().inputPartitions(any -> true).keySet());
         return hasMoved
                 ? Optional.of("its generated name belonged to an operator on " + before.sources()
                         + " and now belongs to one on " + now.sources()
@@ -145,7 +109,9 @@ final class StoreCompatibility {
         }
         if (now.topic().isEmpty()
                 || now.topic().equals(before.topic())
-                || (!now.hasOwnChangelog() && isComplete(now.topic(), before))) {
+                || (!now.hasOwnChangelog()
+                        && before.inputs().containsKey(now.topic())
+                        && facts.hasAllRecords(now.topic()))) {
             return Optional.empty();
         }
         return Optional.of(
@@ -155,28 +121,5 @@ final class StoreCompatibility {
                                 + now.topic()
                                 + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition."
                                 + " errors.skip.scope=record also gives source tables changelogs of their own, if it is passed to StreamsBuilder.build");
-    }
-
-    /** Returns whether a source topic still has all records from which the store was built. */
-    private boolean isComplete(String source, StoreRecord before) {
-        return before.inputs().containsKey(source)
-                && topics.startOffsets(partitionsOf(source, inputs.getOrDefault(source, 0))).values().stream()
-                        .allMatch(offset -> offset == 0);
-    }
-
-    /**
-     * Returns whether a task, rather than a reset tool, committed a positive offset for one of the topics. Tasks commit
-     * their stream time as offset metadata, here and in Kafka Streams; tools commit no metadata.
-     */
-    private boolean hasProcessed(Set<String> sources) {
-        return Maps.filterKeys(lastCommitted.get(), input -> sources.contains(input.topic())).values().stream()
-                .anyMatch(committed ->
-                        committed.offset() > 0 && !committed.metadata().isEmpty());
-    }
-
-    private static List<TopicPartition> partitionsOf(String topic, int count) {
-        return IntStream.range(0, count)
-                .mapToObj(partition -> new TopicPartition(topic, partition))
-                .toList();
     }
 }

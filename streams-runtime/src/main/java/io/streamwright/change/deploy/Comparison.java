@@ -1,0 +1,156 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Maps;
+import io.streamwright.change.correct.OutputPath;
+import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.change.input.FormerInputs;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.change.input.PresentValue;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.EditMarks;
+import io.streamwright.control.Fill;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.store.RowEdits;
+import io.streamwright.topology.ShadowTopics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides what a start owes to the application's earlier runs: its refusals and warnings, its fill, its corrections, and the next record.
+ * It changes nothing in the log. Used once.
+ *
+ * @param serdes tries the serdes on stored rows
+ * @param pending looks for pending work in topics
+ */
+record Comparison(
+        Declaration declared,
+        LogFacts facts,
+        Map<String, OutputPath> outputs,
+        SerdeCheck serdes,
+        Readings readings,
+        PendingWorkCheck pending,
+        long nowMs,
+        DeploymentReport report) {
+
+    /** Returns the next record. Takes what this start has found impaired before it created its topics. */
+    Deployment decide(Set<String> impairedBefore) {
+        Deployment recorded = facts.image().deployment();
+        RecordedTopics written = new RoleCheck(declared.config(), facts.image(), facts.topics())
+                .verify(facts.existing(), declared.topics());
+        Map<String, StoreRecord> described = describeStores();
+        var fillCheck = new FillCheck(declared, facts);
+        Optional<RecordedFill> planned = fillCheck.plan(described, nowMs, report);
+        Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
+        report.filled(fill);
+
+        var owners = new NameOwners(declared.topology(), facts.before(), described);
+        var stores = new StoreCheck(declared, facts, owners, fill, serdes, readings, pending, nowMs, report);
+        Map<String, StoreRecord> after = new TreeMap<>(Maps.transformEntries(described, stores::check));
+        checkPendingWork(after);
+        after.putAll(stores.checkOtherTopics());
+        Map<String, StoreRecord> edits =
+                new WaitingEdits(pending, fill).verify(facts.before(), described.keySet(), facts.existing(), report);
+        edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
+        addOrphans(after);
+        new UnusedTopics(declared, facts, pending, report)
+                .check(
+                        Set.copyOf(Collections2.transform(edits.values(), StoreRecord::topic)),
+                        topic -> fillCheck.mayAbandon(topic, fill));
+        addHistory(after, fill, impairedBefore);
+
+        Deployment next = planned.map(recorded.withStores(after)::withFill).orElseGet(() -> recorded.withStores(after));
+        return needsRecord(next)
+                ? withOutputs(next).withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
+                : next;
+    }
+
+    private Map<String, StoreRecord> describeStores() {
+        String writtenTo = facts.idOf(DeploymentTopic.nameFor(declared.applicationId()));
+        Map<String, StoreRecord> records = new TreeMap<>(
+                Maps.transformValues(declared.stores(), store -> store.toRecord(facts.idOf(store.topic()), writtenTo)));
+        Ancestry.addTo(records, declared.topology().tables());
+        new DslMethods(declared.topology()).addTo(records);
+        Surroundings.addTo(records, declared.topology());
+        records.replaceAll(
+                (name, store) -> FormerInputs.withIds(declared.readers().addTo(store, name), facts.ids()));
+        return records;
+    }
+
+    private void checkPendingWork(Map<String, StoreRecord> now) {
+        Map<String, StoreRecord> used = Maps.filterValues(facts.before(), old -> old.isStore() && !old.isOrphaned());
+        used.forEach((name, old) -> {
+            if (!report.accepts(Kind.PENDING, name)
+                    && old.hasOwnChangelog()
+                    && facts.existing().contains(old.topic())) {
+                pending.verify(name, used, now, report);
+            }
+        });
+    }
+
+    private void addOrphans(Map<String, StoreRecord> after) {
+        var missed = new MissedInput(declared, facts);
+        Maps.difference(facts.before(), after).entriesOnlyOnLeft().forEach((name, old) -> {
+            if (old.isStore()) {
+                report.orphaned("store " + name);
+            }
+            // While its changelog exists, a later store of this name would restore from it.
+            if (old.hasOwnChangelog() && facts.existing().contains(old.topic())) {
+                after.put(name, missed.orphan(old));
+            }
+        });
+    }
+
+    /** Adds what replays and switches must know about the past of the state. */
+    private void addHistory(Map<String, StoreRecord> after, Fill fill, Set<String> impairedBefore) {
+        Map<String, StoreRecord> before = facts.before();
+        after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
+        if (InputReaders.areOfEarlierRelease(before)) {
+            after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(nowMs));
+        }
+        // A shadow's rows may stem from its earlier versions, or from the original's savepoint.
+        PresentValue.addTo(
+                after,
+                writesCopies() ? before : Map.of(),
+                declared.topology(),
+                declared.layout(),
+                declared.applicationId());
+        if (writesCopies()) {
+            new GapCheck(declared, facts, after, fill, report)
+                    .find(impairedBefore)
+                    .addTo(after);
+        }
+    }
+
+    private boolean needsRecord(Deployment next) {
+        return declared.topics().isNeeded()
+                || !next.stores().isEmpty()
+                || !outputs.isEmpty() // an output keeps the rows of a table without a store too
+                || next.topics().isPresent()
+                || writesCopies();
+    }
+
+    private Deployment withOutputs(Deployment next) {
+        Deployment recorded = facts.image().deployment();
+        Deployment checked = new OutputCheck(
+                        declared,
+                        facts,
+                        outputs,
+                        output -> writesCopies() ? ShadowTopics.writtenFor(output, declared.config()) : output,
+                        new OutputDescriptions(declared.topology(), declared.config()),
+                        next,
+                        report)
+                .run();
+        // A switch needs whole copies, and a rebuild retracts only the keys that the last store has.
+        return writesCopies() ? checked.withOutdatedOutputs(recorded.outdatedOutputs()) : checked;
+    }
+
+    private boolean writesCopies() {
+        return ShadowTopics.of(declared.config()).isPresent() && !facts.image().isLive();
+    }
+}

@@ -1,0 +1,146 @@
+package io.streamwright.change.deploy;
+
+import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.change.input.FormerInputs;
+import io.streamwright.change.input.InputReaders;
+import io.streamwright.control.Builds;
+import io.streamwright.control.Fill;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.TopicSpec;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the stores of the starting topology against their earlier state, and gives each its next description. Used for one comparison. */
+record StoreCheck(
+        Declaration declared,
+        LogFacts facts,
+        NameOwners owners,
+        Fill fill,
+        SerdeCheck serdes,
+        Readings readings,
+        PendingWorkCheck pending,
+        long nowMs,
+        DeploymentReport report) {
+
+    /** Takes the description that follows from the topology, and returns it with the store's history. */
+    StoreRecord check(String name, StoreRecord now) {
+        DeclaredStore store = Objects.requireNonNull(declared.stores().get(name));
+        StoreRecord old = facts.before().get(name);
+        boolean hasTopic = facts.existing().contains(now.topic());
+        StoreRecord ofRows = now.topic().isEmpty() || hasTopic ? old : null;
+        boolean isCleared = fill.cleared().contains(name);
+        boolean hasSameFormat = checkRows(name, store, old, now)
+                || (old != null
+                        && old.shape().equals(now.shape())
+                        && old.partitioning()
+                                .map(Partitioning::kind)
+                                .equals(Optional.of(store.role().kind())));
+        RecordedSerdes read =
+                serdes.check(store, ofRows, hasSameFormat && now.hasOwnChangelog() && hasTopic, isCleared, report);
+        StoreRecord next = readings.addTo(now.following(old, read), ofRows);
+        if ((now.hasOwnChangelog() || now.topic().isEmpty()) && !isCleared) {
+            next = withFormerInputs(ofRows, next);
+        }
+        report.used("store " + name, now.hasOwnChangelog() ? hasTopic : old != null);
+        if (!fill.targets().contains(name)) {
+            checkMissedInput(name, old, now);
+        }
+        return new Builds(facts.before()).noteIn(next, name, fill);
+    }
+
+    /** Returns whether a store is compatible with the rows that it finds under its name. */
+    private boolean checkRows(String name, DeclaredStore store, @Nullable StoreRecord old, StoreRecord now) {
+        var compatibility = new StoreCompatibility(declared, facts);
+        boolean keepsRows = !fill.cleared().contains(name);
+        Optional<String> conflict = compatibility.conflict(store, old, now, owners.isUnnamed(name) && keepsRows);
+        if (conflict.isEmpty()) {
+            owners.verify(name, () -> keepsRows && facts.mayHaveRows(now) && !pending.isEmptyHolder(store), report);
+            return true;
+        }
+        report.incompatible(Kind.STATE, name, conflict.get());
+        if (old != null && compatibility.hasKeysWithoutItsWindows(old, now)) {
+            report.unusable(Kind.STATE, name);
+        }
+        return false;
+    }
+
+    /** Takes a store that is not filled. */
+    private void checkMissedInput(String name, @Nullable StoreRecord old, StoreRecord now) {
+        boolean hasTopic = facts.existing().contains(now.topic());
+        if (old != null && old.isOrphaned()) {
+            if (hasTopic) {
+                new MissedInput(declared, facts)
+                        .conflict(name, old)
+                        .ifPresent(reason -> report.incompatible(Kind.OUTDATED, name, reason));
+            }
+            report.warning("store " + name + " is used again, "
+                    + (facts.missingChangelogs().contains(now.topic())
+                            ? "but starts empty because its changelog was deleted"
+                            : "and lacks any records that were processed without it"));
+        } else if (old == null && !facts.before().isEmpty() && !hasTopic) {
+            report.startsEmpty(name);
+        }
+    }
+
+    /** Checks and describes the internal topics that are no described store's changelog, under names that no store can have. */
+    Map<String, StoreRecord> checkOtherTopics() {
+        Set<String> ofStores =
+                declared.stores().values().stream().map(DeclaredStore::topic).collect(Collectors.toSet());
+        Map<String, StoreRecord> records = new TreeMap<>();
+        for (TopicSpec topic : declared.layout().internalTopics()) {
+            if (!ofStores.contains(topic.name())) {
+                String name = StoreRecord.nameOfTopic(declared.applicationId(), topic.name());
+                records.put(name, checkTopic(topic, facts.before().get(name)));
+            }
+        }
+        return records;
+    }
+
+    private StoreRecord checkTopic(TopicSpec spec, @Nullable StoreRecord old) {
+        String topic = spec.name();
+        boolean exists = facts.existing().contains(topic);
+        boolean isInput = declared.layout().inputPartitions(any -> true).containsKey(topic);
+        StoreRecord now = serdes.checkTopic(
+                topic,
+                declared.paths().heldIn(topic),
+                StoreRecord.ofTopic(spec, isInput, declared.paths().ofTopic(topic)),
+                old,
+                exists && !facts.before().isEmpty(),
+                report);
+        return declared.topology()
+                .storeRestoredFrom(now.topic(), declared.applicationId())
+                .map(custom -> withFormerInputs(
+                        exists ? old : null,
+                        FormerInputs.withIds(declared.readers().addTo(now, custom.name()), facts.ids())))
+                .orElse(now);
+    }
+
+    /** Takes a store that keeps its own rows, with the description of those if there is one. */
+    private StoreRecord withFormerInputs(@Nullable StoreRecord ofRows, StoreRecord now) {
+        StoreRecord next = ofRows == null ? now : FormerInputs.following(ofRows, now, nowMs);
+        if (declared.topology().sources().stream()
+                .anyMatch(source -> source.pattern().isPresent())) {
+            // Such topics can come and go between two starts.
+            return FormerInputs.untraced(next, "topics that a pattern has matched", nowMs);
+        }
+        if (ofRows != null) {
+            boolean isTraced = InputReaders.areNotedIn(ofRows) || !facts.mayHaveRows(now);
+            return isTraced ? next : FormerInputs.adopted(next, nowMs);
+        }
+        if (facts.missingChangelogs().contains(now.topic()) || !facts.mayHaveRows(now)) {
+            return next;
+        }
+        // An earlier release's partial reset has removed the descriptions, and a savepoint of Kafka Streams has none.
+        if (!facts.image().events().lastRewindId().isEmpty()) {
+            return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
+        }
+        return now.hasOwnChangelog() ? FormerInputs.adopted(next, nowMs) : next;
+    }
+}

@@ -1,0 +1,100 @@
+package io.streamwright.change.deploy;
+
+import com.google.common.collect.Sets;
+import io.streamwright.assign.Subscription;
+import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.StoreRecord;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.topology.SinkDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reports the internal topics as kept, new or orphaned, and refuses to abandon their unread records. Used for one comparison. */
+record UnusedTopics(Declaration declared, LogFacts facts, PendingWorkCheck pending, DeploymentReport report) {
+    private static final Pattern INTERNAL_TOPIC =
+            Pattern.compile(".+-(changelog|repartition|(?i:subscription-(registration|response))(-\\d+)?-topic)");
+
+    /**
+     * Checks all topics but some.
+     *
+     * @param mayAbandon tells whether no store needs the unread records of a topic
+     */
+    void check(Set<String> exempt, Predicate<String> mayAbandon) {
+        String applicationId = declared.applicationId();
+        Set<String> existing = Sets.difference(facts.existing(), exempt);
+        Set<String> unused = new TreeSet<>(Sets.filter(
+                existing,
+                name -> name.startsWith(applicationId + "-")
+                        && INTERNAL_TOPIC.matcher(name).matches()));
+        unused.removeAll(DeploymentTopic.engineTopicsOf(applicationId));
+        for (String name : List.copyOf(unused)) {
+            if (name.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)) {
+                String otherApplication =
+                        name.substring(0, name.length() - Subscription.DEPLOYMENT_TOPIC_SUFFIX.length());
+                unused.removeIf(topic -> topic.startsWith(otherApplication + "-"));
+            }
+        }
+        RecordedTopics own = declared.topics();
+        List.of(own.inputs(), own.globals(), own.outputs()).forEach(unused::removeAll);
+        for (TopicSpec topic : declared.layout().internalTopics()) {
+            unused.remove(topic.name());
+            report.used("topic " + topic.name(), existing.contains(topic.name()));
+        }
+        for (String name : unused) {
+            report.orphaned("topic " + name);
+            if (!report.accepts(Kind.PENDING, name)) {
+                pending.verifyCombining(name, declared.layout(), existing, facts.before(), report);
+                if (wasReadUntilNow(name) && pending.hasUnreadRecords(name)) {
+                    report.unread(name, mayAbandon.test(name));
+                }
+            }
+            SinkDefinition.readerOf(applicationId, name)
+                    .filter(sink -> !report.accepts(Kind.PENDING, sink))
+                    .ifPresent(sink -> checkWritten(sink, name));
+        }
+    }
+
+    /**
+     * Returns whether the previous deployment read an unused repartition topic. Earlier releases recorded only the inputs of
+     * stores, so any other counts if the topology has a new one, which may be its replacement.
+     */
+    private boolean wasReadUntilNow(String topic) {
+        if (SinkDefinition.readerOf(declared.applicationId(), topic).isPresent()) {
+            return false; // it has a check of its own
+        }
+        List<StoreRecord> readers = facts.before().values().stream()
+                .filter(store -> store.inputs().containsKey(topic))
+                .toList();
+        boolean listsAllTopics = facts.before().values().stream()
+                .anyMatch(store -> !store.isOrphaned() && store.partitioning().isPresent());
+        if (listsAllTopics || !readers.isEmpty()) {
+            return !readers.stream().allMatch(StoreRecord::isOrphaned);
+        }
+        return topic.endsWith("-repartition")
+                && !facts.committed().isEmpty()
+                && !facts.existing()
+                        .containsAll(
+                                declared.layout().inputPartitions(any -> true).keySet());
+    }
+
+    /** Refuses to abandon results that are committed to a sink's topic. A topic without offsets may be another application's. */
+    private void checkWritten(String sink, String topic) {
+        Map<TopicPartition, OffsetAndMetadata> committed = pending.committedOffsets(topic);
+        long lag = facts.topics().stableOffsets(committed.keySet()).entrySet().stream()
+                .mapToLong(end -> end.getValue()
+                        - Objects.requireNonNull(committed.get(end.getKey())).offset())
+                .sum();
+        if (lag > 0) {
+            report.unwritten(sink, lag);
+        }
+    }
+}
