@@ -7,6 +7,8 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.graph.Traverser;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,6 +25,12 @@ public final class Flow {
                     .forEach(source -> topology.writersOf(Collections2.filter(source.topics(), TopicRef::internal))
                             .forEach(sink -> parents.put(source.name(), sink.name())));
         }
+        Multimaps.invertFrom(parents, children);
+    }
+
+    /** Takes the nodes that forward to each node. */
+    public Flow(Map<String, List<String>> parentsByNode) {
+        parentsByNode.forEach(parents::putAll);
         Multimaps.invertFrom(parents, children);
     }
 

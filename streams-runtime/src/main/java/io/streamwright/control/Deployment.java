@@ -44,6 +44,11 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return RecordedFill.in(stores);
     }
 
+    /** Returns the operators that have last run on this state; empty if they are not on record. */
+    public Optional<OperatorGraph> graph() {
+        return GraphPages.read(stores);
+    }
+
     /**
      * Returns the list of the application's topics.
      *
@@ -101,6 +106,12 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
 
     public Deployment withFill(RecordedFill fill) {
         return with(List.of(new Entry.Store(RecordedFill.NAME, fill.toRecord())));
+    }
+
+    public Deployment withGraph(OperatorGraph graph) {
+        Map<String, StoreRecord> next = new HashMap<>(Maps.filterKeys(stores, name -> !GraphPages.isPage(name)));
+        next.putAll(GraphPages.of(graph));
+        return withStores(next);
     }
 
     public Deployment withoutFill() {

@@ -122,12 +122,15 @@ record Restore(
 
     private Deployment deployment() {
         long nowMs = Clock.system().nowMs();
-        var stores = new Deployment(
+        var copied = new Deployment(
                 Maps.transformValues(
                         manifest.deployment(),
                         store -> FormerInputs.restored(store, plan.replacedInputs, nowMs)
                                 .copied(plan::newName)),
                 Map.of());
+        Deployment stores = copied.graph()
+                .map(graph -> copied.withGraph(graph.renamed(plan::newName)))
+                .orElse(copied);
         return manifest.recorded().isComplete() && plan.shadow.copies.isEmpty()
                 ? stores.withTopics(plan.shadow.asWritten(manifest.recorded().renamed(plan.newNames)))
                 : stores;

@@ -206,7 +206,7 @@ final class DeploymentCheckTest {
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
 
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(5);
     }
 
     @Test
@@ -421,7 +421,7 @@ final class DeploymentCheckTest {
             assertThatThrownBy(check::record).isInstanceOf(RetriableException.class);
             check.record();
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(3);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
     }
 
     @Test
@@ -466,7 +466,7 @@ final class DeploymentCheckTest {
 
             assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("cannot join");
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(3);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
     }
 
     @Test

@@ -33,7 +33,7 @@ public final class SimulatedSavepoint {
 
     public static StoreRecord ofEarlierRelease(StoreRecord store) {
         String lines = new String(store.toBytes(), StandardCharsets.UTF_8)
-                .replaceAll("note.(needs|surroundings|methods|input.ids|former.input)=.*\n", "");
+                .replaceAll("note.(needs|surroundings|methods|input.ids|former.input|graph\\.\\w+)=.*\n", "");
         return StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
     }
 

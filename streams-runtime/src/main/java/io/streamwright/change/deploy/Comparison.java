@@ -66,7 +66,9 @@ record Comparison(
 
         Deployment next = planned.map(recorded.withStores(after)::withFill).orElseGet(() -> recorded.withStores(after));
         return needsRecord(next)
-                ? withOutputs(next).withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
+                ? withOutputs(next)
+                        .withGraph(declared.graph())
+                        .withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
                 : next;
     }
 
@@ -142,7 +144,7 @@ record Comparison(
                         facts,
                         outputs,
                         output -> writesCopies() ? ShadowTopics.writtenFor(output, declared.config()) : output,
-                        new OutputDescriptions(declared.topology(), declared.config()),
+                        new OutputDescriptions(declared.topology(), declared.graph()),
                         next,
                         report)
                 .run();

@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Deployment;
+import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.topology.Blueprint;
@@ -17,6 +18,7 @@ record Declaration(
         KeyPaths paths,
         RecordedTopics topics,
         SortedMap<String, DeclaredStore> stores,
+        OperatorGraph graph,
         InputReaders readers,
         AcceptedChanges accepted) {
 
@@ -31,6 +33,7 @@ record Declaration(
                 paths,
                 topics,
                 DeclaredStore.allOf(topology, layout, paths, id),
+                OperatorGraph.of(topology, config),
                 InputReaders.of(topology, layout, id),
                 AcceptedChanges.of(config));
     }

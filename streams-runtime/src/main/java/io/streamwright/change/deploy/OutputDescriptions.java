@@ -1,14 +1,12 @@
 package io.streamwright.change.deploy;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
-import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
+import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.TableOutput;
-import io.streamwright.rows.StoredSerde;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
@@ -23,20 +21,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.Serializer;
 
 /** Describes the outputs of a topology so that a later start can tell whether they get other rows. No generated name is part of that. */
 final class OutputDescriptions {
     private final Blueprint topology;
-    private final StreamsConfig config;
+    private final Map<String, OperatorGraph.Node> nodes;
     private final Flow flow;
     private final Map<String, Ancestry> ancestries;
     private final DslMethods methods;
 
-    OutputDescriptions(Blueprint topology, StreamsConfig config) {
+    OutputDescriptions(Blueprint topology, OperatorGraph graph) {
         this.topology = topology;
-        this.config = config;
+        this.nodes = Maps.uniqueIndex(graph.nodes(), OperatorGraph.Node::name);
         this.flow = new Flow(topology);
         this.ancestries = Ancestry.of(topology.tables());
         this.methods = new DslMethods(topology);
@@ -61,7 +57,9 @@ final class OutputDescriptions {
                 Hashing.farmHashFingerprint64()
                         .hashString(operators.toString(), StandardCharsets.UTF_8)
                         .toString(),
-                path.isOfDatabase() ? "" : keyFormatOf(sink),
+                path.isOfDatabase()
+                        ? ""
+                        : Objects.requireNonNull(nodes.get(sink.name())).keySerde(),
                 path.obstacle(),
                 /* isWritten= */ true,
                 /* isOutdated= */ false);
@@ -79,18 +77,5 @@ final class OutputDescriptions {
             steps.add("partitioner");
         }
         return steps;
-    }
-
-    /** Gives {@code StringSerde} and {@code StringSerializer} one name. That of a lambda or proxy would differ between processes. */
-    private String keyFormatOf(SinkNode sink) {
-        Serializer<?> own = sink.keySerializer();
-        Class<?> type = own != null ? own.getClass() : config.getClass(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG);
-        String name = type == null ? "" : type.getSimpleName();
-        Serializer<?> configured = own == null && Serdes.StringSerde.class.equals(type)
-                ? requireNonNull(config.defaultKeySerde()).serializer()
-                : own;
-        return name.matches("\\w+")
-                ? name.replaceFirst("(Serde|Serializer)$", "") + StoredSerde.encodingOf(configured)
-                : "";
     }
 }
