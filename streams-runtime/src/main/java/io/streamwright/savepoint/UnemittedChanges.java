@@ -1,7 +1,8 @@
 package io.streamwright.savepoint;
 
-import com.google.common.collect.Maps;
-import io.streamwright.change.deploy.Ancestry;
+import io.streamwright.change.deploy.RecordedOperators;
+import io.streamwright.control.Deployment;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -21,13 +22,9 @@ final class UnemittedChanges {
     }
 
     void noteUnforwarded(StoreImage store) {
-        Set<String> derived = new TreeSet<>(Maps.filterValues(
-                        store.manifest().deployment(),
-                        other -> !other.isOrphaned()
-                                && Ancestry.in(other)
-                                        .filter(its -> its.stores().contains(store.name()))
-                                        .isPresent())
-                .keySet());
+        Set<String> derived = new RecordedOperators(
+                        new Deployment(store.manifest().deployment(), Map.of()))
+                .storesBehind(store.name());
         if (!derived.isEmpty()) {
             warnings.add(
                     "stores " + derived + " keep what they have derived from the former rows of store " + store.name()

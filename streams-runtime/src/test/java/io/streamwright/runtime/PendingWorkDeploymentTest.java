@@ -281,9 +281,24 @@ final class PendingWorkDeploymentTest {
 
         assertRefused(
                 topology(delayedTo("refunds"), delayedTo("reminders")),
-                "the operator that writes [reminders] now has store");
+                "the operator that writes [reminders] had store");
 
         harness.runToEnd(topology(delayedTo("notices"), delayedTo("refunds")));
+    }
+
+    @Test
+    void unnamedDelaysWithoutOutputsSwapPlaces_isRefused() throws InterruptedException {
+        Operators filtered = stream -> {
+            DELAY.apply(stream.filter((key, value) -> true));
+            return stream;
+        };
+        Operators mapped = stream -> {
+            DELAY.apply(stream.mapValues(value -> value));
+            return stream;
+        };
+        run(topology(filtered, mapped));
+
+        assertRefused(topology(mapped, filtered), "seems to have swapped places");
     }
 
     private static Operators delayedTo(String topic) {

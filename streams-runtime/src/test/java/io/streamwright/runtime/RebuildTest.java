@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -213,7 +214,7 @@ final class RebuildTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void unnamedOperatorIsInsertedInTheSameChain_warns(boolean isDerived) {
+    void unnamedOperatorIsInsertedInTheSameChain_rebuildsATableAndWarnsOfAStreamsStore(boolean isDerived) {
         UnaryOperator<KTable<String, String>> latest = table -> isDerived
                 ? table.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row)
                 : table.toStream().groupByKey().reduce((old, next) -> next);
@@ -225,7 +226,25 @@ final class RebuildTest {
             to("b", inserted);
         });
 
-        assertThat(warnings).contains("has the rows of another operator if");
+        assertThat(warnings.contains("has the rows of another operator if")).isEqualTo(!isDerived);
+        assertThat(table("b")).isEqualTo(isDerived ? "{o1=bob ann}" : "{}");
+    }
+
+    @Test
+    void twinWithAnotherStructureIsAppended_firstTableIsNotRebuilt() {
+        List<Long> counts = new CopyOnWriteArrayList<>();
+        Function<Boolean, Consumer<StreamsBuilder>> version = hasTwin -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            orders.groupBy(KeyValue::pair).count().toStream().foreach((id, count) -> counts.add(count));
+            if (hasTwin) {
+                orders.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row);
+                orders.groupBy(KeyValue::pair).count();
+            }
+        };
+        run(version.apply(false));
+
+        assertThat(warningsOf(version.apply(true))).doesNotContain("another operator");
+        assertThat(counts).containsExactly(1L);
     }
 
     @Test
@@ -392,9 +411,9 @@ final class RebuildTest {
         run(code);
         rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
 
-        assertThat(warningsOf(code).contains("recorded nothing that tells store"))
+        assertThat(warningsOf(code).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
-        assertThat(warningsOf(code)).doesNotContain("recorded nothing");
+        assertThat(warningsOf(code)).doesNotContain("another operator");
     }
 
     @Test

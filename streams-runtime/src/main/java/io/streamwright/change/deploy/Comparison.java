@@ -43,16 +43,18 @@ record Comparison(
         Deployment recorded = facts.image().deployment();
         RecordedTopics written = new RoleCheck(declared.config(), facts.image(), facts.topics())
                 .verify(facts.existing(), declared.topics());
-        Map<String, StoreRecord> described = describeStores();
-        var fillCheck = new FillCheck(declared, facts);
+        var graph = new GraphAnalysis(declared.graph());
+        Map<String, StoreOperator> operators = describeOperators(graph);
+        Map<String, StoreRecord> described = new TreeMap<>(Maps.transformValues(operators, EarlierReleases::describe));
+        var matching = new Matching(new RecordedOperators(recorded), graph, operators, unrecorded(described));
+        var fillCheck = new FillCheck(declared, facts, matching);
         Optional<RecordedFill> planned = fillCheck.plan(described, nowMs, report);
         Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
         report.filled(fill);
 
-        var owners = new NameOwners(declared.topology(), facts.before(), described);
-        var stores = new StoreCheck(declared, facts, owners, fill, serdes, readings, pending, nowMs, report);
+        var stores = new StoreCheck(declared, facts, matching, fill, serdes, readings, pending, nowMs, report);
         Map<String, StoreRecord> after = new TreeMap<>(Maps.transformEntries(described, stores::check));
-        checkPendingWork(after);
+        checkPendingWork(after, matching);
         after.putAll(stores.checkOtherTopics());
         Map<String, StoreRecord> edits =
                 new WaitingEdits(pending, fill).verify(facts.before(), described.keySet(), facts.existing(), report);
@@ -66,31 +68,44 @@ record Comparison(
 
         Deployment next = planned.map(recorded.withStores(after)::withFill).orElseGet(() -> recorded.withStores(after));
         return needsRecord(next)
-                ? withOutputs(next)
+                ? withOutputs(next, matching)
                         .withGraph(declared.graph())
                         .withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
                 : next;
     }
 
-    private Map<String, StoreRecord> describeStores() {
+    private Map<String, StoreOperator> describeOperators(GraphAnalysis graph) {
         String writtenTo = facts.idOf(DeploymentTopic.nameFor(declared.applicationId()));
-        Map<String, StoreRecord> records = new TreeMap<>(
-                Maps.transformValues(declared.stores(), store -> store.toRecord(facts.idOf(store.topic()), writtenTo)));
-        Ancestry.addTo(records, declared.topology().tables());
-        new DslMethods(declared.topology()).addTo(records);
-        Surroundings.addTo(records, declared.topology());
-        records.replaceAll(
-                (name, store) -> FormerInputs.withIds(declared.readers().addTo(store, name), facts.ids()));
-        return records;
+        Map<String, StoreOperator> operators = new TreeMap<>();
+        declared.stores().forEach((name, store) -> {
+            StoreRecord record = declared.readers().addTo(store.toRecord(facts.idOf(store.topic()), writtenTo), name);
+            operators.put(name, graph.operatorOf(name, FormerInputs.withIds(record, facts.ids())));
+        });
+        return operators;
     }
 
-    private void checkPendingWork(Map<String, StoreRecord> now) {
+    /** Returns the stores that have run without a description. If there is no record at all, one may have had no row yet. */
+    private Set<String> unrecorded(Map<String, StoreRecord> described) {
+        Map<String, StoreRecord> candidates = Maps.filterEntries(
+                described,
+                store -> !facts.before().containsKey(store.getKey())
+                        && !facts.missingChangelogs().contains(store.getValue().topic()));
+        if (facts.before().isEmpty()) {
+            return candidates.keySet();
+        }
+        Set<String> written = facts.written(
+                candidates.values().stream().map(StoreRecord::topic).toList());
+        return Maps.filterValues(candidates, store -> written.contains(store.topic()))
+                .keySet();
+    }
+
+    private void checkPendingWork(Map<String, StoreRecord> now, Matching matching) {
         Map<String, StoreRecord> used = Maps.filterValues(facts.before(), old -> old.isStore() && !old.isOrphaned());
         used.forEach((name, old) -> {
             if (!report.accepts(Kind.PENDING, name)
                     && old.hasOwnChangelog()
                     && facts.existing().contains(old.topic())) {
-                pending.verify(name, used, now, report);
+                pending.verify(name, old, now.get(name), matching, report);
             }
         });
     }
@@ -137,14 +152,14 @@ record Comparison(
                 || writesCopies();
     }
 
-    private Deployment withOutputs(Deployment next) {
+    private Deployment withOutputs(Deployment next, Matching matching) {
         Deployment recorded = facts.image().deployment();
         Deployment checked = new OutputCheck(
                         declared,
                         facts,
                         outputs,
                         output -> writesCopies() ? ShadowTopics.writtenFor(output, declared.config()) : output,
-                        new OutputDescriptions(declared.topology(), declared.graph()),
+                        matching,
                         next,
                         report)
                 .run();

@@ -36,14 +36,16 @@ final class FillCheck {
     private final String applicationId;
     private final AcceptedChanges accepted;
     private final LogFacts facts;
+    private final Matching matching;
     private final Map<String, StoreRecord> before;
 
-    FillCheck(Declaration declared, LogFacts facts) {
+    FillCheck(Declaration declared, LogFacts facts, Matching matching) {
         this.topology = declared.topology();
         this.layout = declared.layout();
         this.applicationId = declared.applicationId();
         this.accepted = declared.accepted();
         this.facts = facts;
+        this.matching = matching;
         this.before = facts.before();
     }
 
@@ -86,10 +88,10 @@ final class FillCheck {
             return Optional.empty();
         }
         StoreChanges changes = changes(now);
-        var owners = new NameOwners(topology, before, now);
+
         if (unfinished.isPresent()
                 && offsets().canContinue(unfinished.get(), topology)
-                && now.keySet().stream().map(owners::proofOfChange).allMatch(Optional::isEmpty)
+                && now.keySet().stream().noneMatch(store -> matching.verdictOn(store) == Matching.Verdict.PASSED)
                 && !needsRebuild(changes, report)) {
             // Its targets were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
@@ -98,10 +100,10 @@ final class FillCheck {
                     .collect(Collectors.toSet());
             Fill next = former.withOutputsOf(Sets.union(
                     Sets.intersection(former.targets(), present),
-                    new FillChoice(topology, changes, former, unreported).targets));
+                    new FillChoice(topology, changes, matching, former, unreported).targets));
             return next.equals(former) ? unfinished : Optional.of(offsets().begin(next, topology, layout));
         }
-        var choice = new FillChoice(topology, changes, former, report);
+        var choice = new FillChoice(topology, changes, matching, former, report);
         if (choice.targets.isEmpty()) {
             return Optional.empty();
         }
@@ -126,8 +128,8 @@ final class FillCheck {
      * the warning that a rebuild gives.
      */
     private boolean needsRebuild(StoreChanges changes, DeploymentReport report) {
-        return changes.now().keySet().stream().anyMatch(changes::hasOtherOperators)
-                && !new FillChoice(topology, changes, Fill.NONE, report).cleared.isEmpty();
+        return changes.now().keySet().stream().anyMatch(matching::hasOtherDerivation)
+                && !new FillChoice(topology, changes, matching, Fill.NONE, report).cleared.isEmpty();
     }
 
     private FillOffsets offsets() {
@@ -178,7 +180,7 @@ final class FillCheck {
                     : facts.missingChangelogs().contains(store.topic()) || !feedsRows;
             (isNew ? added : doubtful).add(name);
         });
-        return new StoreChanges(before, now, added, doubtful, consumed, facts.existing(), facts.missingChangelogs());
+        return new StoreChanges(before, now, added, doubtful, consumed, facts.existing());
     }
 
     private Map<TopicPartition, Long> unreadEnds(List<String> names) {

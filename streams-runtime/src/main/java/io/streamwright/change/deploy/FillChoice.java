@@ -16,7 +16,6 @@ import io.streamwright.topology.Tables;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,20 +41,20 @@ final class FillChoice {
     private final Blueprint topology;
     private final Tables tables;
     private final Flow flow;
-    private final Map<String, Ancestry> ancestries;
+
     private final StoreChanges changes;
-    private final NameOwners owners;
+    private final Matching matching;
     private final Fill unfinished;
     private final DeploymentReport report;
 
     /** Makes the choice. The targets of {@code unfinished} start over. */
-    FillChoice(Blueprint topology, StoreChanges changes, Fill unfinished, DeploymentReport report) {
+    FillChoice(Blueprint topology, StoreChanges changes, Matching matching, Fill unfinished, DeploymentReport report) {
         this.topology = topology;
         this.tables = topology.tables();
         this.flow = new Flow(topology);
-        this.ancestries = Ancestry.of(tables);
+
         this.changes = changes;
-        this.owners = new NameOwners(topology, changes.before(), changes.now());
+        this.matching = matching;
         this.unfinished = unfinished;
         this.report = report;
         var names = new FillPlan(topology, Fill.NONE);
@@ -211,9 +210,10 @@ final class FillChoice {
     }
 
     private boolean isOutdated(TableOperator table, String name) {
-        Ancestry now = ancestryOf(table);
-        Optional<Ancestry> other = changes.ancestryOf(name)
-                .filter(old -> !old.operators().equals(now.operators()) || changes.haveOtherTables(old, now));
+        Derivation now = derivationOf(table);
+        Optional<Derivation> former = matching.formerDerivationOf(name);
+        Optional<Derivation> other =
+                former.filter(old -> !old.kinds().equals(now.kinds()) || haveOtherTables(old, now));
         if (followsRebuild(table) || hasChangedHands(table, name, other.isPresent())) {
             return true;
         }
@@ -224,8 +224,7 @@ final class FillChoice {
         }
         if (!table.isBuffer()
                 && (other.isPresent()
-                        || DslMethods.differ(
-                                changes.before().get(name), changes.now().get(name))
+                        || former.filter(old -> old.hasOtherMethodsThan(now)).isPresent()
                         || tables.before(table).stream().anyMatch(this::startsEmpty))) {
             report.doubtful(
                     name,
@@ -234,16 +233,23 @@ final class FillChoice {
         return false;
     }
 
+    /** Returns whether only one of two tables derives from a store that this deployment keeps. */
+    private boolean haveOtherTables(Derivation one, Derivation other) {
+        return Sets.symmetricDifference(one.stores(), other.stores()).stream().anyMatch(changes::isKept);
+    }
+
     /** Doubt is enough, since a rebuild is refused if it would lose anything. */
-    private boolean hasChangedHands(TableOperator table, String name, boolean hasOtherAncestry) {
+    private boolean hasChangedHands(TableOperator table, String name, boolean hasOtherTables) {
+        Matching.Verdict verdict = matching.verdictOn(name);
         boolean isProven = !table.isBuffer()
-                && (owners.proofOfChange(name).isPresent() || (hasOtherAncestry && owners.isUnnamed(name)));
-        if (isProven && owners.keepsAllNames()) {
+                && (verdict == Matching.Verdict.PASSED
+                        || (hasOtherTables && matching.present(name).isUnnamed()));
+        if (isProven && matching.keepsAllNames()) {
             report.warning("store " + name
                     + " is rebuilt, because unnamed operators have swapped places or inputs. If an instance of the previous"
                     + " version still runs, stop all instances, and rebuild the store again by naming it");
         }
-        return isProven || owners.hasAddedOrRemovedTwin(name, changes::isSurelyAdded);
+        return isProven || verdict == Matching.Verdict.RENUMBERED;
     }
 
     private boolean startsEmpty(TableOperator table) {
@@ -269,14 +275,14 @@ final class FillChoice {
         if (table.topics().isPresent()
                 || followsRebuild(table)
                 || table.timeToLiveMs().isPresent()
-                || changes.mayReplaceAnother(name, ancestryOf(table))
+                || mayReplaceAnother(table, name)
                 || (unfinished.targets().contains(name) && !unfinished.quiet().contains(name))) {
             return false;
         }
         List<TableOperator> whole =
                 tables.behind(table).stream().filter(this::isWhole).toList();
         if (whole.isEmpty()) {
-            if (changes.takesOverOutputs(name)
+            if (takesOverOutputs(name)
                     || tables
                             .behind(
                                     table,
@@ -293,9 +299,39 @@ final class FillChoice {
         // Updates overtake rows that come through topics, and would then lack their old values.
         return table.isLocal()
                 && whole.stream()
-                        .anyMatch(other -> changes.ancestryOf(storeOf(other))
-                                .map(Ancestry::operators)
-                                .equals(Optional.of(ancestryOf(other).operators())));
+                        .anyMatch(other -> matching.formerDerivationOf(storeOf(other))
+                                .map(Derivation::kinds)
+                                .equals(Optional.of(derivationOf(other).kinds())));
+    }
+
+    /** Returns whether a store that this deployment removes may have been the same operator's. */
+    private boolean mayReplaceAnother(TableOperator table, String name) {
+        Derivation now = derivationOf(table);
+        Set<String> outputs = matching.present(name).outputs();
+        return matching.possiblePredecessorsOf(name)
+                .anyMatch(former -> former.derivation()
+                        .map(its -> its.kinds().equals(now.kinds())
+                                && !(haveOtherTables(its, now) && Collections.disjoint(former.outputs(), outputs)))
+                        .orElseGet(() -> EarlierReleases.mayLackDerivations(changes.before())));
+    }
+
+    /** Returns whether this deployment removes a named store of a derived table that had just the outputs of another. */
+    private boolean takesOverOutputs(String name) {
+        Set<String> outputs = matching.present(name).outputs();
+        return !outputs.isEmpty()
+                && matching.removed().stream()
+                        .anyMatch(former -> former.outputs().equals(outputs)
+                                && former.derivation().isPresent()
+                                && !former.isUnnamed());
+    }
+
+    /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
+    private boolean mayRemoveRootOf(String name) {
+        return matching.removed().stream()
+                .filter(former -> former.derivation().isEmpty())
+                .anyMatch(root -> matching.formerDerivationOf(name)
+                        .map(old -> old.stores().contains(root.store()))
+                        .orElse(true));
     }
 
     private boolean aloneFeedsWhatExists(TableOperator table) {
@@ -342,7 +378,7 @@ final class FillChoice {
         if (table.usesState()) {
             return Optional.of("the results of a transformer with state");
         }
-        if (tables.before(table).stream().anyMatch(this::startsEmpty) && changes.mayRemoveRootOf(store.name())) {
+        if (tables.before(table).stream().anyMatch(this::startsEmpty) && mayRemoveRootOf(store.name())) {
             return Optional.of("the rows of a renamed store before it, which starts empty");
         }
         return stored(tables.before(table))
@@ -362,8 +398,8 @@ final class FillChoice {
                         + ". Revert the change, or rename this store too");
     }
 
-    private Ancestry ancestryOf(TableOperator table) {
-        return Objects.requireNonNull(ancestries.get(table.node()));
+    private Derivation derivationOf(TableOperator table) {
+        return matching.graph().derivationOf(table);
     }
 
     private StoreNode nodeOf(TableOperator table) {

@@ -18,7 +18,6 @@ import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +49,7 @@ final class OutputCheck {
     private final LogFacts facts;
     private final Tables tables;
     private final OutputDescriptions descriptions;
+    private final RecordedOperators recorded;
     private final Map<String, OutputPath> paths;
 
     /** Gives the topic of an output, which for a shadow is its copy. */
@@ -71,13 +71,14 @@ final class OutputCheck {
             LogFacts facts,
             Map<String, OutputPath> paths,
             UnaryOperator<String> writtenFor,
-            OutputDescriptions descriptions,
+            Matching matching,
             Deployment next,
             DeploymentReport report) {
         this.declared = declared;
         this.facts = facts;
         this.tables = declared.topology().tables();
-        this.descriptions = descriptions;
+        this.descriptions = new OutputDescriptions(declared.topology(), matching.graph());
+        this.recorded = matching.recorded();
         this.paths = paths;
         this.writtenFor = writtenFor;
         this.before = facts.image().deployment();
@@ -189,7 +190,7 @@ final class OutputCheck {
             }
             return Optional.of(now);
         }
-        writers.values().forEach(store -> Ancestry.in(store).ifPresent(its -> removed.removeAll(its.stores())));
+        writers.keySet().forEach(store -> removed.removeAll(recorded.storesBefore(store)));
         if (removed.size() != 1 || added.size() != 1) {
             warn(name, "no single store is known to have preceded " + added);
             return Optional.of(now);
@@ -439,20 +440,18 @@ final class OutputCheck {
 
     /** Returns whether each store that is new to an output only stands at another place on its way, or is read from the same topic. */
     private boolean hasSameRows(TableOutput former, TableOutput now) {
-        Collection<StoreRecord> old =
-                Maps.filterKeys(before.stores(), former.stores()::contains).values();
+        Map<String, StoreRecord> old = Maps.filterKeys(before.stores(), former.stores()::contains);
         return former.stores().isEmpty()
                 || Maps.filterKeys(next.stores(), Sets.difference(now.stores(), former.stores())::contains)
                         .entrySet()
                         .stream()
                         .allMatch(added -> fill.quiet().contains(added.getKey())
-                                || old.stream()
-                                        .anyMatch(store -> store.topic()
+                                || old.entrySet().stream()
+                                        .anyMatch(store -> store.getValue()
+                                                        .topic()
                                                         .equals(added.getValue().topic())
-                                                || Ancestry.in(store)
-                                                        .filter(its ->
-                                                                its.stores().contains(added.getKey()))
-                                                        .isPresent()));
+                                                || recorded.storesBefore(store.getKey())
+                                                        .contains(added.getKey())));
     }
 
     /** Returns whether a restore has removed all former stores and brought back the present ones. It has then noted all keys. */

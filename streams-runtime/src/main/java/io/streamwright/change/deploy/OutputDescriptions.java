@@ -1,11 +1,8 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.hash.Hashing;
 import io.streamwright.change.correct.OutputPath;
-import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -13,53 +10,42 @@ import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopologyNode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** Describes the outputs of a topology so that a later start can tell whether they get other rows. No generated name is part of that. */
 final class OutputDescriptions {
     private final Blueprint topology;
-    private final Map<String, OperatorGraph.Node> nodes;
+    private final GraphAnalysis graph;
     private final Flow flow;
-    private final Map<String, Ancestry> ancestries;
-    private final DslMethods methods;
 
-    OutputDescriptions(Blueprint topology, OperatorGraph graph) {
+    OutputDescriptions(Blueprint topology, GraphAnalysis graph) {
         this.topology = topology;
-        this.nodes = Maps.uniqueIndex(graph.nodes(), OperatorGraph.Node::name);
+        this.graph = graph;
         this.flow = new Flow(topology);
-        this.ancestries = Ancestry.of(topology.tables());
-        this.methods = new DslMethods(topology);
     }
 
     TableOutput of(OutputPath path) {
         SinkNode sink = (SinkNode) Iterables.getOnlyElement(topology.nodes(Set.of(path.sink())));
         List<String> ofStream = stepsBehindStream(path, sink);
         List<String> steps = new ArrayList<>(ofStream);
-        steps.addAll(methods.ofDerived(
+        steps.addAll(graph.methodsOfDerived(
                 path.tables().stream().filter(table -> table.store().isEmpty())));
         List<String> operators = new ArrayList<>(ofStream);
         for (TableOperator stream : path.streams()) {
-            operators.add(Objects.requireNonNull(ancestries.get(stream.node())).operators());
-            operators.addAll(methods.ofDerived(topology.tables().before(stream).stream()));
+            operators.add(graph.derivationOf(stream).kinds());
+            operators.addAll(graph.methodsOfDerived(topology.tables().before(stream).stream()));
         }
         Collections.sort(operators);
         return new TableOutput(
                 path.stores(),
                 path.buffers(),
                 steps,
-                Hashing.farmHashFingerprint64()
-                        .hashString(operators.toString(), StandardCharsets.UTF_8)
-                        .toString(),
-                path.isOfDatabase()
-                        ? ""
-                        : Objects.requireNonNull(nodes.get(sink.name())).keySerde(),
+                GraphAnalysis.hash(operators.toString()),
+                path.isOfDatabase() ? "" : graph.node(sink.name()).keySerde(),
                 path.obstacle(),
                 /* isWritten= */ true,
                 /* isOutdated= */ false);
@@ -70,7 +56,7 @@ final class OutputDescriptions {
         path.streams()
                 .forEach(stream -> between.addAll(Sets.difference(flow.from(stream.node()), Set.of(stream.node()))));
         between.retainAll(flow.to(Set.of(sink.name())));
-        List<String> steps = new ArrayList<>(methods.of(topology.nodes(between).stream()
+        List<String> steps = new ArrayList<>(graph.methodsOf(topology.nodes(between).stream()
                 .filter(ProcessorNode.class::isInstance)
                 .map(TopologyNode::name)));
         if (sink.partitioner() != null && !path.isOfDatabase()) {

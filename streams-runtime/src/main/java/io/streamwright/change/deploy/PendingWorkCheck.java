@@ -1,11 +1,8 @@
 package io.streamwright.change.deploy;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
@@ -13,12 +10,10 @@ import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.RowKind;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +30,10 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
     /**
      * Reports a store of the previous deployment if it would lose pending work.
      *
-     * @param before the stores that the previous deployment used
-     * @param now those of the topology that is starting
+     * @param next its description in the topology that is starting; null if that lacks it
      */
-    void verify(String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now, DeploymentReport report) {
-        changeOf(name, before, now).ifPresent(change -> verify(name, requireNonNull(before.get(name)), change, report));
+    void verify(String name, StoreRecord old, @Nullable StoreRecord next, Matching matching, DeploymentReport report) {
+        changeOf(name, old, next, matching).ifPresent(change -> verify(name, old, change, report));
     }
 
     private void verify(String name, StoreRecord store, String change, DeploymentReport report) {
@@ -58,9 +52,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
     }
 
     private static Optional<String> changeOf(
-            String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now) {
-        StoreRecord old = requireNonNull(before.get(name));
-        StoreRecord next = now.get(name);
+            String name, StoreRecord old, @Nullable StoreRecord next, Matching matching) {
         if (next == null) {
             return Optional.of(
                     "is no longer in the topology. Keep its operator, and name it so that the store keeps this name");
@@ -68,35 +60,17 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
         if (old.emitsOnClose() && !next.emitsOnClose()) {
             return Optional.of("its aggregation would emit only those that change again. Keep the emit strategy");
         }
-        Set<String> peersBefore = peersOf(name, old, before);
-        Set<String> peersNow = peersOf(name, old, now);
-        Optional<String> evidence = peersBefore.equals(peersNow)
-                ? peersNow.stream()
-                        .filter(peer -> !writesLike(old, next)
-                                && !writesLike(old, before.get(peer))
-                                && writesLike(old, now.get(peer)))
-                        .findFirst()
-                        .map(peer -> "the operator that writes " + old.outputs() + " now has store " + peer)
-                : Optional.of(peersBefore + " became " + peersNow);
+        Optional<String> evidence = switch (matching.verdictOn(name)) {
+            case OWN -> Optional.empty();
+            case DOUBTFUL ->
+                matching.isPairedWithAnother(name)
+                        ? Optional.of("it seems to have swapped places with one of its kind")
+                        : Optional.empty();
+            case RENUMBERED -> Optional.of("an unnamed one of its kind was added, removed or renumbered");
+            case PASSED -> matching.proofOfPassing(name);
+        };
         return evidence.map(change -> "its generated name may have passed to another operator: " + change
                 + ". Give the former operators their old names and new operators names of their own");
-    }
-
-    private static boolean writesLike(StoreRecord store, @Nullable StoreRecord other) {
-        return other != null && store.outputs().equals(other.outputs());
-    }
-
-    /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
-    static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
-        Set<String> peers = new TreeSet<>(Set.of(name));
-        String pattern = GeneratedNames.withoutNumbers(name);
-        all.forEach((other, record) -> {
-            if (GeneratedNames.withoutNumbers(other).equals(pattern)
-                    && !Collections.disjoint(store.sources(), record.sources())) {
-                peers.add(other);
-            }
-        });
-        return peers;
     }
 
     private List<RowKind> kindsOfWorkIn(String name, StoreRecord store) {

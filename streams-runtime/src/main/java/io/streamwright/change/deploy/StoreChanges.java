@@ -2,9 +2,6 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
-import com.google.common.collect.Sets;
-import io.streamwright.change.input.InputReaders;
-import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.StoreRecord;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +18,7 @@ import java.util.Set;
  * @param added those without a record or rows in a changelog
  * @param doubtful such stores that count as kept, because the application may have run with them and without a record
  * @param consumed the source nodes with a committed offset above 0, and their topics
- * @param missingChangelogs those that did not exist when this deployment began
+ *
  */
 record StoreChanges(
         Map<String, StoreRecord> before,
@@ -29,8 +26,7 @@ record StoreChanges(
         Set<String> added,
         Set<String> doubtful,
         Multimap<String, String> consumed,
-        Set<String> existingTopics,
-        Set<String> missingChangelogs) {
+        Set<String> existingTopics) {
 
     boolean isDescribed(String store) {
         return now.containsKey(store);
@@ -69,19 +65,6 @@ record StoreChanges(
         return consumed.containsKey(sourceNode);
     }
 
-    Optional<Ancestry> ancestryOf(String store) {
-        return recorded(store).flatMap(Ancestry::in);
-    }
-
-    /** Returns whether a store of a derived table is known to have got another operator, or other ones before it. */
-    boolean hasOtherOperators(String store) {
-        StoreRecord next = Objects.requireNonNull(now.get(store));
-        return ancestryOf(store)
-                .filter(old ->
-                        !Ancestry.in(next).equals(Optional.of(old)) || DslMethods.differ(before.get(store), next))
-                .isPresent();
-    }
-
     /** Returns whether the results of a store are known to have reached a topic. */
     boolean reached(String store, String output) {
         return isKept(store)
@@ -104,74 +87,6 @@ record StoreChanges(
     boolean removesWriterOf(String store, List<String> outputs) {
         StoreRecord old = removed().get(store);
         return old != null && !Collections.disjoint(old.outputs(), outputs);
-    }
-
-    /** Returns whether a store that this deployment removes may have been the same operator's. */
-    boolean mayReplaceAnother(String store, Ancestry ancestry) {
-        StoreRecord next = Objects.requireNonNull(now.get(store));
-        return Maps.filterKeys(removed(), old -> !hasOtherSuccessor(old, store)).values().stream()
-                .filter(old -> !Collections.disjoint(old.sources(), next.sources()))
-                .anyMatch(old -> Ancestry.in(old)
-                        .map(its -> its.operators().equals(ancestry.operators())
-                                && !(haveOtherTables(its, ancestry)
-                                        && Collections.disjoint(old.outputs(), next.outputs())))
-                        .orElseGet(() -> InputReaders.areOfEarlierRelease(before))); // otherwise no table has fed it
-    }
-
-    /** Returns whether a new store with the same operators writes outputs of a removed one, and a given store feeds nothing that it has fed. */
-    private boolean hasOtherSuccessor(String removed, String store) {
-        StoreRecord old = Objects.requireNonNull(before.get(removed));
-        Optional<String> operators = Ancestry.in(old).map(Ancestry::operators);
-        Set<String> successors = Maps.filterValues(
-                        now,
-                        next -> !Collections.disjoint(old.outputs(), next.outputs())
-                                && Ancestry.in(next).map(Ancestry::operators).equals(operators))
-                .keySet();
-        return operators.isPresent()
-                && successors.stream().anyMatch(this::isNew)
-                && Collections.disjoint(
-                        old.outputs(), Objects.requireNonNull(now.get(store)).outputs())
-                && Collections.disjoint(storesBehind(removed, before), storesBehind(store, now));
-    }
-
-    private static Set<String> storesBehind(String store, Map<String, StoreRecord> records) {
-        return Maps.filterValues(
-                        records,
-                        other -> Ancestry.in(other)
-                                .filter(its -> its.stores().contains(store))
-                                .isPresent())
-                .keySet();
-    }
-
-    /** Returns whether only one of two tables derives from a store that this deployment keeps. */
-    boolean haveOtherTables(Ancestry one, Ancestry other) {
-        return Sets.symmetricDifference(one.stores(), other.stores()).stream().anyMatch(this::isKept);
-    }
-
-    /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
-    boolean mayRemoveRootOf(String store) {
-        return Maps.filterValues(removed(), old -> Ancestry.in(old).isEmpty()).keySet().stream()
-                .anyMatch(root -> ancestryOf(store)
-                        .map(old -> old.stores().contains(root))
-                        .orElse(true));
-    }
-
-    /** Returns whether this deployment removes a named store of a derived table that had just the outputs of another. */
-    boolean takesOverOutputs(String store) {
-        Set<String> outputs = Objects.requireNonNull(now.get(store)).outputs();
-        return !outputs.isEmpty()
-                && removed().entrySet().stream()
-                        .anyMatch(old -> old.getValue().outputs().equals(outputs)
-                                && Ancestry.in(old.getValue()).isPresent()
-                                && !GeneratedNames.isGenerated(old.getKey()));
-    }
-
-    /** Without a record, an empty changelog may be that of a store that has had no row yet. */
-    boolean isSurelyAdded(String store) {
-        return !isKept(store)
-                && (!before.isEmpty()
-                        || missingChangelogs.contains(
-                                Objects.requireNonNull(now.get(store)).topic()));
     }
 
     private Map<String, StoreRecord> removed() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record StoreCheck(
         Declaration declared,
         LogFacts facts,
-        NameOwners owners,
+        Matching matching,
         Fill fill,
         SerdeCheck serdes,
         Readings readings,
@@ -59,9 +59,12 @@ record StoreCheck(
     private boolean checkRows(String name, DeclaredStore store, @Nullable StoreRecord old, StoreRecord now) {
         var compatibility = new StoreCompatibility(declared, facts);
         boolean keepsRows = !fill.cleared().contains(name);
-        Optional<String> conflict = compatibility.conflict(store, old, now, owners.isUnnamed(name) && keepsRows);
+        Optional<String> conflict =
+                compatibility.conflict(store, old, now, matching.present(name).isUnnamed() && keepsRows);
         if (conflict.isEmpty()) {
-            owners.verify(name, () -> keepsRows && facts.mayHaveRows(now) && !pending.isEmptyHolder(store), report);
+            if (old != null && keepsRows) {
+                checkOwner(name, store, now);
+            }
             return true;
         }
         report.incompatible(Kind.STATE, name, conflict.get());
@@ -69,6 +72,36 @@ record StoreCheck(
             report.unusable(Kind.STATE, name);
         }
         return false;
+    }
+
+    /**
+     * Reports a store that has another operator's rows, or may have. Only that of a stream is refused here: a derived table has the
+     * {@link FillChoice}, and pending work the {@link PendingWorkCheck}.
+     */
+    private void checkOwner(String name, DeclaredStore store, StoreRecord now) {
+        Matching.Verdict verdict = matching.verdictOn(name);
+        if (verdict == Matching.Verdict.OWN || !facts.mayHaveRows(now) || pending.isEmptyHolder(store)) {
+            return;
+        }
+        String remedy =
+                "each former operator the old name of its store with Materialized.as, or its old place in the code, and new operators names of their own";
+        if (verdict == Matching.Verdict.PASSED && keepsResultsOfStream(name, store)) {
+            report.incompatible(
+                    Kind.STATE,
+                    name,
+                    "its generated name has passed to another operator: "
+                            + matching.proofOfPassing(name).orElseThrow() + ". Give " + remedy);
+        } else {
+            report.doubtful(
+                    name,
+                    "has the rows of another operator if an unnamed one was inserted, removed or moved before it, or has taken its place."
+                            + " In that case, give " + remedy);
+        }
+    }
+
+    private boolean keepsResultsOfStream(String name, DeclaredStore store) {
+        return matching.present(name).derivation().isEmpty()
+                && store.role().kind().pendingWork().isEmpty();
     }
 
     /** Takes a store that is not filled. */
