@@ -6,14 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Maps;
-import com.google.common.collect.ObjectArrays;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
-import io.streamwright.Topology;
-import io.streamwright.change.deploy.DeploymentReport;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Notes;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StoreRecord;
@@ -31,7 +25,6 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.savepoint.SimulatedSavepoint;
@@ -39,15 +32,14 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.testing.Warnings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -57,40 +49,18 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator is rebuilt whole, and a store stays with its operator. An order's value is its seller and its buyer. */
+/** An operator is rebuilt whole, and a store stays with its operator.  */
 @Tag("slow")
-final class RebuildTest {
+final class RebuildTest extends VersionsFixture {
     private static final String FIRST_STORE = "KSTREAM-AGGREGATE-STATE-STORE-0000000001";
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
-
-    @TempDir(factory = InMemoryTempDir.class)
-    Path directory;
-
-    private AppHarness harness;
-
-    @BeforeEach
-    void createTopics() {
-        harness = new AppHarness(directory);
-        List.of("orders", "cities", "events", "a", "b").forEach(topic -> harness.createTopic(topic, 2));
-        harness.write("orders", "o1", "bob ann");
-        harness.write("cities", "ann", "rome", "bob", "oslo");
-    }
-
-    @AfterEach
-    void closeLog() {
-        harness.close();
-    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -114,6 +84,75 @@ final class RebuildTest {
         run(version.apply(0));
 
         assertThat(table("a")).isEqualTo("{o1=bern}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void countIsRebuiltAndRolledBack_streamOperatorsGetZeroAndOutputsTombstones(boolean mapsTheTable) {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> {
+            KTable<String, Long> counts = orders(builder)
+                    .mapValues(order -> person(order, person), Materialized.as("clean-" + person))
+                    .groupBy((id, name) -> KeyValue.pair(name, id))
+                    .count(Materialized.as("counts"));
+            KTable<String, String> texts = counts.mapValues(count -> count.toString());
+            KStream<String, String> updates = texts.toStream();
+            (mapsTheTable
+                            ? updates.mapValues(text -> text.trim())
+                            : counts.toStream().mapValues(count -> count.toString()))
+                    .to("a");
+            updates.to("b");
+            updates.toTable(Materialized.as("copy")).toStream().to("events");
+        };
+        run(version.apply(0));
+
+        run(version.apply(1));
+
+        assertThat(List.of(table("a"), table("b"), table("events")))
+                .containsExactly("{ann=1, bob=0}", "{ann=1}", "{ann=1}");
+
+        run(version.apply(0));
+
+        assertThat(List.of(table("a"), table("b"), table("events")))
+                .containsExactly("{ann=0, bob=1}", "{bob=1}", "{bob=1}");
+    }
+
+    @Test
+    void secondUnnamedCountIsAppendedWithoutOutputs_bothAreRight() {
+        Map<String, Long> counts = new ConcurrentHashMap<>(); // refuses a null
+        IntFunction<Consumer<StreamsBuilder>> version = people -> builder -> {
+            KTable<String, String> orders = orders(builder);
+            IntStream.range(0, people)
+                    .forEach(person -> orders.groupBy((id, order) -> KeyValue.pair(person(order, person), id))
+                            .count()
+                            .toStream()
+                            .foreach(counts::put));
+        };
+        run(version.apply(1), "streamwright.strict", "false");
+
+        run(version.apply(2), "streamwright.strict", "false");
+
+        assertThat(counts).isEqualTo(Map.of("bob", 1L, "ann", 1L));
+    }
+
+    @Test
+    void streamOperatorFailsOnTheNullOfARebuild_rebuildGoesOnOnceItAcceptsNulls() {
+        BiFunction<Integer, UnaryOperator<String>, Consumer<StreamsBuilder>> version =
+                (person, step) -> builder -> orders(builder)
+                        .mapValues(order -> person(order, person), Materialized.as("clean-" + person))
+                        .groupBy((id, name) -> KeyValue.pair(name, id))
+                        .reduce((old, next) -> next, (id, old) -> id, Materialized.as("last"))
+                        .toStream()
+                        .mapValues(id -> step.apply(id))
+                        .to("a");
+        run(version.apply(0, String::trim));
+        try (StreamsApp app = harness.app(build(version.apply(1, String::trim)), harness.settings())) {
+            app.start();
+            assertThat(AppHarness.awaitFailure(app)).hasRootCauseInstanceOf(NullPointerException.class);
+        }
+
+        run(version.apply(1, id -> id));
+
+        assertThat(table("a")).isEqualTo("{ann=o1}");
     }
 
     @Test
@@ -490,12 +529,6 @@ final class RebuildTest {
                 store.isOrphaned());
     }
 
-    private void rewriteRecords(UnaryOperator<StoreRecord> change) {
-        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
-                .updateIfNeeded(
-                        recorded -> recorded.withStores(Maps.transformValues(recorded.stores(), change::apply)));
-    }
-
     @Test
     void newSuppressionOfOpenWindows_namesItsOutput() {
         Function<StreamsBuilder, KTable<Windowed<String>, Long>> windows =
@@ -530,7 +563,7 @@ final class RebuildTest {
 
         run(version.apply(List.of("b", "a")));
 
-        assertThat(List.of(table("a"), table("b"))).containsExactly("{a=2}", "{b=2}");
+        assertThat(List.of(table("a"), table("b"))).containsExactly("{a=2, b=0}", "{a=0, b=2}");
     }
 
     /** A lenient run records nothing about a serde of the user. */
@@ -680,7 +713,7 @@ final class RebuildTest {
                 List.of(
                         new ProducerRecord<>("orders", null, nowMs - 91 * DAY_MS, "o1", "bob ann"),
                         new ProducerRecord<>("orders", null, nowMs - 89 * DAY_MS, "o2", "ann bob")));
-        run(RebuildTest::orders);
+        run(VersionsFixture::orders);
 
         List<String> warnings = Warnings.of(
                 "io.streamwright.change.fill.StageRun",
@@ -698,10 +731,6 @@ final class RebuildTest {
                         .boxed()
                         .flatMap(n -> Stream.of("k" + n, "bob ann"))
                         .toArray(String[]::new));
-    }
-
-    private static KTable<String, String> orders(StreamsBuilder builder) {
-        return builder.table("orders", Materialized.as("orders"));
     }
 
     private static String person(String order, int index) {
@@ -753,40 +782,6 @@ final class RebuildTest {
                 }
             }
         };
-    }
-
-    private static void to(String topic, KTable<String, ?> table) {
-        table.toStream().mapValues(value -> Objects.toString(value, null)).to(topic);
-    }
-
-    private String table(String topic) {
-        Map<String, String> rows = new TreeMap<>();
-        harness.read(topic, new StringDeserializer())
-                .forEach(record -> rows.compute(record.key(), (key, old) -> record.value()));
-        return rows.toString();
-    }
-
-    private String warningsOf(Consumer<StreamsBuilder> version, String... settings) {
-        return Warnings.of(DeploymentReport.class, () -> run(version, settings)).toString();
-    }
-
-    private void run(Consumer<StreamsBuilder> version, String... settings) {
-        try {
-            harness.runToEnd(
-                    build(version),
-                    ObjectArrays.concat(
-                            settings,
-                            new String[] {"dsl.store.suppliers.class", AppHarness.IN_MEMORY, "watermark.idle.ms", "50"},
-                            String.class));
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static Topology build(Consumer<StreamsBuilder> version) {
-        var builder = new StreamsBuilder();
-        version.accept(builder);
-        return builder.build();
     }
 
     private static final class Lookup extends ContextualProcessor<String, String, String, String> {

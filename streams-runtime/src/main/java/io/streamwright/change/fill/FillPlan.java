@@ -187,6 +187,10 @@ public final class FillPlan {
         return tables;
     }
 
+    Optional<CountReaders> countReadersOf(TableOperator table) {
+        return CountReaders.of(table, topology);
+    }
+
     List<TableOperator> targets() {
         return targets;
     }

@@ -165,6 +165,11 @@ final class FillRouter implements Router {
         along(current.route().orElse(null), Set.of(), () -> nodes.deliver(current.node(), row));
     }
 
+    /** Runs work whose records do not reach some nodes. */
+    void skipping(Set<String> excluded, Runnable work) {
+        along(null, excluded, work);
+    }
+
     @Override
     public Runnable withPresentRoute(Runnable work) {
         Route presentRoute = route;

@@ -22,11 +22,13 @@ import org.slf4j.LoggerFactory;
 /** Does the work of a {@link Stage} for each key. Confined to the task's thread. */
 final class StageRun implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StageRun.class);
+    private static final Long EMPTY_COUNT = 0L;
 
     private final Stage stage;
     private final Optional<AgeLimits.Limit> ageLimit;
     private final boolean isQuiet;
     private final boolean sendsStoredRows;
+    private final Optional<CountReaders> countReaders;
     private final StoreAccess stores;
     private final NodeCalls nodes;
     private final FillRouter router;
@@ -43,6 +45,8 @@ final class StageRun implements AutoCloseable {
         this.isQuiet = plan.isQuiet(stage.table());
         this.sendsStoredRows = stage.action() == Stage.Action.SEND
                 && plan.tables().parentsOf(stage.table()).get(0).store().equals(Optional.of(stage.keyStore()));
+        this.countReaders =
+                stage.action() == Stage.Action.CLEAR ? plan.countReadersOf(stage.table()) : Optional.empty();
         this.stores = stores;
         this.nodes = nodes;
         this.router = router;
@@ -122,9 +126,22 @@ final class StageRun implements AutoCloseable {
         long timestamp = stores.timestampIn(store, key, rowMs);
         StoredRow<Object, Object> before = stores.rows(store).row(key);
         stores.rows(store).write(key, value, timestamp, before);
-        if (!isQuiet && stage.table().kind() != TableOperator.Kind.SUBSCRIPTIONS) {
-            nodes.forward(stage.node(), new Record<>(key, new Change<>(value, before.value()), timestamp));
+        if (isQuiet || stage.table().kind() == TableOperator.Kind.SUBSCRIPTIONS) {
+            return;
         }
+        Object old = before.value();
+        if (countReaders.isEmpty()) {
+            forward(key, value, old, timestamp);
+            return;
+        }
+        if (!EMPTY_COUNT.equals(old)) {
+            router.skipping(countReaders.get().others(), () -> forward(key, EMPTY_COUNT, old, timestamp));
+        }
+        router.skipping(countReaders.get().streamOperators(), () -> forward(key, value, old, timestamp));
+    }
+
+    private void forward(Object key, @Nullable Object value, @Nullable Object old, long timestamp) {
+        nodes.forward(stage.node(), new Record<>(key, new Change<>(value, old), timestamp));
     }
 
     @Override
