@@ -252,9 +252,13 @@ final class DeploymentCheckTest {
         String old = "KSTREAM-REDUCE-STATE-STORE-0000000002";
         run(concatenation(stream -> stream, Materialized.with(null, null)));
 
-        assertThat(report(concatenation(stream -> stream.filter((key, value) -> true), Materialized.with(null, null)))
+        Topology renumbered =
+                concatenation(stream -> stream.filter((key, value) -> true), Materialized.with(null, null));
+        assertRefused(renumbered, "has its rows in store " + old);
+        assertThat(check(renumbered, harness.log(), "streamwright.strict", "false")
+                        .verify()
                         .warnings())
-                .hasSize(2)
+                .hasSize(3)
                 .anyMatch(warning -> warning.contains("is not corrected"))
                 .last()
                 .asString()
@@ -529,8 +533,8 @@ final class DeploymentCheckTest {
         return check(topology, harness.log()).verify();
     }
 
-    private DeploymentCheck check(Topology topology, LogClient log) {
-        var config = new StreamsConfig(harness.settings("application.id", id));
+    private DeploymentCheck check(Topology topology, LogClient log, String... settings) {
+        var config = new StreamsConfig(harness.settings(onEmptyDisk(settings)));
         TaskLayout layout = LayoutResolver.resolve(
                 topology.blueprint(), id, new TopicSetup(log, false, 1), InternalTopicSettings.of(config));
         return new DeploymentCheck(topology.blueprint(), layout, config, log, Clock.system());

@@ -142,7 +142,7 @@ public final class DeploymentCheck {
         if (ignoresPartitioner) {
             decision.report()
                     .warning("setting partitioner.class has no effect: an earlier release ignored it, and placed the"
-                            + " rows of stores by the hash of their keys. Remove it, or reset the application. If it chooses"
+                            + " rows of stores by the hash of their keys. Remove it, or reset the application with --to-earliest. If it chooses"
                             + " the same partitions for those keys, list it once in "
                             + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
         }

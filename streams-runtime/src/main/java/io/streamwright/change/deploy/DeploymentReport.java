@@ -183,7 +183,7 @@ public final class DeploymentReport {
             throw new IncompatibleDeploymentException(
                     "application " + applicationId + " cannot continue from its existing state:\n  "
                             + String.join("\n  ", incompatible)
-                            + "\nDeleting local state does not help. To rebuild all state, reset the application with its input topics, or use a new"
+                            + "\nDeleting local state does not help. To rebuild all state, reset the application with --to-earliest, or use a new"
                             + " application.id. To continue although results may be wrong, list the names in brackets in "
                             + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + ". Other findings: " + summary());
         }
@@ -216,7 +216,7 @@ public final class DeploymentReport {
             all.add("orphaned=" + orphaned + " new=" + added
                     + ". Orphaned state and unread repartition records are not used."
                     + " Generated names change when an operator is added or removed: to keep the state, set the old names with"
-                    + " Materialized.as, Grouped.as, Repartitioned.as or StreamJoined.as. Otherwise the topics can be deleted"
+                    + " Materialized.as, Grouped.as, Repartitioned.as or the store suppliers of StreamJoined. Otherwise the topics can be deleted"
                     + " once all instances have restarted and any outputs are corrected,"
                     + " unless they belong to an application whose id begins with this one's");
         }

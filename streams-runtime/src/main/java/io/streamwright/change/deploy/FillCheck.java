@@ -31,19 +31,21 @@ import org.apache.kafka.common.TopicPartition;
  * Finds the fill with which a deployment starts: none, the recorded one, or a new one. Used for one check.
  */
 final class FillCheck {
+    private final Declaration declared;
     private final Blueprint topology;
     private final TaskLayout layout;
     private final String applicationId;
-    private final AcceptedChanges accepted;
+
     private final LogFacts facts;
     private final Matching matching;
     private final Map<String, StoreRecord> before;
 
     FillCheck(Declaration declared, LogFacts facts, Matching matching) {
+        this.declared = declared;
         this.topology = declared.topology();
         this.layout = declared.layout();
         this.applicationId = declared.applicationId();
-        this.accepted = declared.accepted();
+
         this.facts = facts;
         this.matching = matching;
         this.before = facts.before();
@@ -94,16 +96,16 @@ final class FillCheck {
                 && now.keySet().stream().noneMatch(store -> matching.verdictOn(store) == Matching.Verdict.PASSED)
                 && !needsRebuild(changes, report)) {
             // Its targets were judged when it began.
-            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
+            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, declared.accepted());
             Set<String> present = topology.tables().all().stream()
                     .map(new FillPlan(topology, Fill.NONE)::nameOf)
                     .collect(Collectors.toSet());
             Fill next = former.withOutputsOf(Sets.union(
                     Sets.intersection(former.targets(), present),
-                    new FillChoice(topology, changes, matching, former, unreported).targets));
+                    new FillChoice(declared, changes, matching, former, unreported).targets));
             return next.equals(former) ? unfinished : Optional.of(offsets().begin(next, topology, layout));
         }
-        var choice = new FillChoice(topology, changes, matching, former, report);
+        var choice = new FillChoice(declared, changes, matching, former, report);
         if (choice.targets.isEmpty()) {
             return Optional.empty();
         }
@@ -129,7 +131,7 @@ final class FillCheck {
      */
     private boolean needsRebuild(StoreChanges changes, DeploymentReport report) {
         return changes.now().keySet().stream().anyMatch(matching::hasOtherDerivation)
-                && !new FillChoice(topology, changes, matching, Fill.NONE, report).cleared.isEmpty();
+                && !new FillChoice(declared, changes, matching, Fill.NONE, report).cleared.isEmpty();
     }
 
     private FillOffsets offsets() {

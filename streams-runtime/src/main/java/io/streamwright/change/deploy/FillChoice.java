@@ -38,6 +38,7 @@ final class FillChoice {
     final Set<String> cleared = new HashSet<>();
     final Set<String> quiet = new HashSet<>();
 
+    private final Declaration declared;
     private final Blueprint topology;
     private final Tables tables;
     private final Flow flow;
@@ -48,8 +49,10 @@ final class FillChoice {
     private final DeploymentReport report;
 
     /** Makes the choice. The targets of {@code unfinished} start over. */
-    FillChoice(Blueprint topology, StoreChanges changes, Matching matching, Fill unfinished, DeploymentReport report) {
-        this.topology = topology;
+    FillChoice(
+            Declaration declared, StoreChanges changes, Matching matching, Fill unfinished, DeploymentReport report) {
+        this.declared = declared;
+        this.topology = declared.topology();
         this.tables = topology.tables();
         this.flow = new Flow(topology);
 
@@ -196,14 +199,15 @@ final class FillChoice {
 
     private void reportMissingRows(TableOperator table, String name) {
         boolean isNew = changes.isNew(name) && changes.lacksChangelog(name);
-        if (isNew
-                && tables.before(table).stream()
-                        .anyMatch(other -> other.kind() == Kind.SOURCE && hasConsumedInput(other))) {
+        Optional<TableOperator> source = tables.before(table).stream()
+                .filter(other -> other.kind() == Kind.SOURCE && hasConsumedInput(other))
+                .findFirst();
+        if (isNew && source.isPresent()) {
             report.incompatible(
                     OUTDATED,
                     name,
-                    "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as,"
-                            + " and restore it from its topic with topology.optimization=reuse.ktable.source.topics");
+                    "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as, and "
+                            + Advice.forSourceTable(declared, source));
         } else if (isNew || unfinished.targets().contains(name)) {
             report.doubtful(name, "is not filled, because no store before it has its rows");
         }
@@ -228,7 +232,10 @@ final class FillChoice {
                         || tables.before(table).stream().anyMatch(this::startsEmpty))) {
             report.doubtful(
                     name,
-                    "keeps its rows, although its operator or the tables before it have changed. Rename it to rebuild it");
+                    "keeps its rows, although its operator or the tables before it have changed. Rename it to rebuild it"
+                            + lossByRebuild(table)
+                                    .map(loss -> ", if you can do without " + loss)
+                                    .orElse(""));
         }
         return false;
     }
@@ -395,7 +402,7 @@ final class FillChoice {
                 OUTDATED,
                 storeOf(table),
                 cause + ", and a rebuild would lose " + lossByRebuild(table).orElseThrow()
-                        + ". Revert the change, or rename this store too");
+                        + ". Revert the change, or rename this store too if you can do without those");
     }
 
     private Derivation derivationOf(TableOperator table) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -82,6 +83,24 @@ final class GraphAnalysis {
 
     boolean hasStore(String store) {
         return nodesByStore.containsKey(store);
+    }
+
+    /** Returns the topics of the user whose records reach a node. */
+    Set<String> inputsBefore(String node) {
+        return Maps.filterKeys(nodes, flow.to(Set.of(node))::contains).values().stream()
+                .flatMap(before -> before.topics().stream())
+                .filter(topic -> !topic.internal())
+                .map(TopicRef::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Counts the results of {@code toTable} on some inputs that have no store. */
+    long unstoredTablesOn(Set<String> inputs) {
+        return tables.all().stream()
+                .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
+                        && table.store().isEmpty()
+                        && inputsBefore(table.node()).equals(inputs))
+                .count();
     }
 
     StoreOperator operatorOf(String store, StoreRecord record) {

@@ -12,6 +12,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.topology.TableOperator;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -261,6 +262,24 @@ final class Matching {
         return removed().stream()
                 .filter(former -> pairs.getOrDefault(former.store(), store).equals(store)
                         && former.sharesSourceWith(present(store)));
+    }
+
+    /** Returns the removed stores with generated names that the outputs show to have been those of a present store's operator. */
+    List<StoreOperator> unnamedPredecessorsOf(String store) {
+        StoreOperator present = present(store);
+        return possiblePredecessorsOf(store)
+                .filter(former -> former.isUnnamed() && haveOutputsMoved(former.store(), store))
+                .filter(former ->
+                        former.derivation().isPresent() == present.derivation().isPresent()
+                                && (former.method().isEmpty() || former.method().equals(present.method()))
+                                && (!present.isUnnamed() || former.isNamedLike(present)))
+                .toList();
+    }
+
+    /** Returns whether a {@code toTable} with a store has run without one; empty if that is not on record. */
+    Optional<Boolean> hadNoStore(TableOperator table) {
+        Set<String> inputs = graph.inputsBefore(table.node());
+        return recorded.graph().map(former -> former.unstoredTablesOn(inputs) > graph.unstoredTablesOn(inputs));
     }
 
     /** Returns whether instances of the previous deployment have the same stores, so that the group admits them. */

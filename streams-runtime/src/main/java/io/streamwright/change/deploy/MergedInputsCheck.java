@@ -31,7 +31,8 @@ record MergedInputsCheck(Blueprint topology, TaskLayout layout, LogTopics topics
             if (strictness == Strictness.STRICT && !hasRun(store)) {
                 throw new TopologyException(problem);
             }
-            report.warning(problem + ", and reset the application. Ignore this if the topics share no key");
+            report.warning(
+                    problem + ", and reset the application with --to-earliest. Ignore this if the topics share no key");
         });
     }
 

@@ -35,7 +35,9 @@ record MissedInput(Declaration declared, LogFacts facts) {
             return Optional.empty();
         }
         String remedy = store.content().tableTopic().isPresent()
-                ? "Restore it from that topic with topology.optimization=reuse.ktable.source.topics"
+                ? "To get them, "
+                        + Advice.forSourceTable(
+                                declared, declared.topology().tables().ofStore(name))
                 : "Rename it so that it starts empty, or restore a savepoint from before it was removed";
         return Sets.intersection(inputsOf(orphan), topicsReaching(store)).stream()
                 .filter(topic -> wasRead(topic, orphan))

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * named in a warning.</b> Corrections that are still owed pass to the output's present table. Used for one check.
  */
 final class OutputCheck {
-    private static final String BY_NEW_STORE =
-            "Give its table a store with a new name, or pass it through a filter with such a store";
+    /** A new name for the table's own store would empty that of a stream. */
+    private static final String BY_NEW_STORE = "To send it all rows, pass its table through a filter with a new store";
 
     private final Declaration declared;
     private final LogFacts facts;

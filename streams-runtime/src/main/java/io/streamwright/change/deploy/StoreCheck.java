@@ -9,6 +9,10 @@ import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.TableOperator;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,6 +68,8 @@ record StoreCheck(
         if (conflict.isEmpty()) {
             if (old != null && keepsRows) {
                 checkOwner(name, store, now);
+            } else if (old == null && !facts.existing().contains(now.topic()) && keepsResultsOfStream(name, store)) {
+                checkEmptyStart(name, now);
             }
             return true;
         }
@@ -83,8 +89,8 @@ record StoreCheck(
         if (verdict == Matching.Verdict.OWN || !facts.mayHaveRows(now) || pending.isEmptyHolder(store)) {
             return;
         }
-        String remedy =
-                "each former operator the old name of its store with Materialized.as, or its old place in the code, and new operators names of their own";
+        String remedy = "each former operator the old name of its store " + Advice.howToName(now)
+                + ", or its old place in the code, and new operators names of their own";
         if (verdict == Matching.Verdict.PASSED && keepsResultsOfStream(name, store)) {
             report.incompatible(
                     Kind.STATE,
@@ -96,6 +102,51 @@ record StoreCheck(
                     name,
                     "has the rows of another operator if an unnamed one was inserted, removed or moved before it, or has taken its place."
                             + " In that case, give " + remedy);
+        }
+    }
+
+    /** Refuses a stream's new store if its operator is not new, and the user has not asked for a new beginning by replacing a chosen name. */
+    private void checkEmptyStart(String name, StoreRecord now) {
+        Optional<TableOperator> table = declared.topology().tables().ofStore(name);
+        if (!table.map(own -> own.kind() != TableOperator.Kind.SOURCE).orElse(now.isOfStreamJoin())) {
+            return;
+        }
+        List<String> former = matching.unnamedPredecessorsOf(name).stream()
+                .filter(operator -> facts.mayHaveRows(operator.record()))
+                .map(StoreOperator::store)
+                .toList();
+        if (!former.isEmpty()) {
+            report.incompatible(
+                    Kind.STATE,
+                    name,
+                    "it would start empty, although the operator that writes " + now.outputs()
+                            + " has its rows in store " + String.join(" or ", former) + ". Give the store that name "
+                            + Advice.howToName(now));
+        } else {
+            table.filter(own -> own.kind() == TableOperator.Kind.TO_TABLE)
+                    .ifPresent(own -> checkNewStoreOfToTable(name, own));
+        }
+    }
+
+    private void checkNewStoreOfToTable(String name, TableOperator table) {
+        Set<String> inputs = matching.graph().inputsBefore(table.node());
+        if (Collections.disjoint(
+                new Flow(declared.topology()).to(Set.of(table.node())),
+                facts.consumed().keySet())) {
+            return;
+        }
+        Optional<Boolean> hadNoStore = matching.hadNoStore(table);
+        if (hadNoStore.isEmpty()) {
+            report.doubtful(
+                    name,
+                    "is not filled with the rows of " + inputs
+                            + " that were already consumed. If its toTable has run before, " + Advice.RECOMPUTE);
+        } else if (hadNoStore.get()) {
+            report.incompatible(
+                    Kind.STATE,
+                    name,
+                    "its toTable has run without a store, so the table would lack the rows of " + inputs
+                            + " that were already consumed. To get them, " + Advice.RECOMPUTE);
         }
     }
 

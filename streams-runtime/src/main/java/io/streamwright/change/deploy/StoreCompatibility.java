@@ -58,8 +58,12 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                         && !facts.existing().contains(now.topic())
                         && facts.hasProcessed(Set.of(source)))
                 .map(source -> "its changelog does not exist, so the table would lack the rows of topic " + source
-                        + " that were already consumed. If it was renamed, give it its old name; or restore it from that topic with"
-                        + " topology.optimization=reuse.ktable.source.topics");
+                        + " that were already consumed. If it was renamed, give it its old name; or "
+                        + Advice.forSourceTable(
+                                declared,
+                                declared.topology()
+                                        .tables()
+                                        .ofStore(store.spec().name())));
     }
 
     private boolean hasLostChangelog(StoreRecord before, StoreRecord now) {
@@ -87,7 +91,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
         return hasMoved
                 ? Optional.of("its generated name belonged to an operator on " + before.sources()
                         + " and now belongs to one on " + now.sources()
-                        + ". Give each store its old name with Materialized.as")
+                        + ". Give each store its old name " + Advice.howToName(now))
                 : Optional.empty();
     }
 

@@ -33,6 +33,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                     || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
+                || wouldEmptyUnnamedSum(finding, running)
                 || followsRenamedTable(finding, running)
                 || deployed.stream()
                         .anyMatch(
@@ -52,6 +53,16 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                         .anyMatch(view -> names(finding, view)
                                 && next.dependsOn(
                                         view, base -> base.operator().readsStream() && base.hasGeneratedStore()));
+    }
+
+    /** The finding must name the output of a sum that both versions have. */
+    private boolean wouldEmptyUnnamedSum(String finding, Version running) {
+        return finding.contains("it would start empty")
+                && running.views().stream()
+                        .anyMatch(view -> view.operator().readsStream()
+                                && view.hasGeneratedStore()
+                                && next.find(view.name()).isPresent()
+                                && finding.contains(view.output()));
     }
 
     /** A source table starts empty under another name too. */
