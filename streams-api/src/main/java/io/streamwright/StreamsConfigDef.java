@@ -128,7 +128,7 @@ final class StreamsConfigDef {
                     StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG,
                     Values.number(1000, 1, "records"),
                     LOW,
-                    "About how many records are fetched ahead for each input partition. It is read while it has less than half of them."),
+                    "Limits the records that are fetched ahead. An input partition is read while less than half as many wait; a poll can then add up to max.poll.records."),
             Setting.ms(StreamsConfig.POLL_MS_CONFIG, 100, 0, LOW, "How long an idle worker waits for input at a time."),
             Setting.ms(
                     StreamsConfig.TASK_TIMEOUT_MS_CONFIG,

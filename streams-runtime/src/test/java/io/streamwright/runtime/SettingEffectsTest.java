@@ -213,7 +213,7 @@ final class SettingEffectsTest {
                 StreamsApp app = harness.app(
                         builder.build(),
                         harness.settings(
-                                "buffered.records.per.partition", "2",
+                                "buffered.records.per.partition", "4", // three records are more than half
                                 "max.task.idle.ms", millis(Duration.ofHours(1)),
                                 "poll.ms", "5"))) {
             harness.createTopic("empty", 1);

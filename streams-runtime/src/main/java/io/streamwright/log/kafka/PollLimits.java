@@ -15,9 +15,8 @@ import java.util.OptionalInt;
  */
 record PollLimits(int records, int bytes, int stepRecords, long stepBytes) {
     /**
-     * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
-     * collector copies while they wait, and G1 answers that with a larger heap.  But a poll should reach the other side of a join
-     * behind a burst as often as that of Kafka Streams does, which has as many.
+     * As many as Kafka Streams polls, so that a join sees its other side behind a burst as soon as it does there. More would enlarge the heap:
+     * each polled record is several objects, which the garbage collector copies while they wait.
      */
     private static final int INPUT_RECORDS = 1_000;
 

@@ -39,7 +39,8 @@ final class SendWindow {
 
     /**
      * Returns a window in which each record has size 1. The producer holds several objects for each unacknowledged one, which the garbage
-     * collector must copy, and G1 answers that with a larger heap. A slow partition delays the writer only briefly.
+     * collector must copy, and G1 answers that with a larger heap. A slow broker delays the writer by at most 20 ms for each half of the
+     * window, and {@code buffer.memory} limits large records.
      */
     static SendWindow ofRecords(long records) {
         return new SendWindow(records, RECORDS_WAIT_MS, false);

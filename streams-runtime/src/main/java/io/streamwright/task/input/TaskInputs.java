@@ -91,8 +91,8 @@ public final class TaskInputs {
     }
 
     /**
-     * Returns whether a partition can be read and its queue is below the limits in records and in bytes. Half of the records are left for
-     * what a poll brings.
+     * Returns whether a partition can be read, and its queue is below the limit in bytes and below half of that in records. The next poll
+     * adds all that it brings, so a queue that waited for the full limit would often hold twice as many.
      */
     public boolean hasRoom(TopicPartition partition, long maxBytes) {
         InputQueue queue = queues.queue(partition);
