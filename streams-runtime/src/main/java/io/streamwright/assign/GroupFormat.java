@@ -29,13 +29,13 @@ public final class GroupFormat {
     /**
      * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
      * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
-     * a member. Version 3 adds no fields; see {@link #acceptsPartitions}. Version 4 adds the hosts of routed queries.
+     * a member. Version 3 adds no fields. Version 4 adds the hosts of routed queries.
      * Version 5 adds the moving tasks to assignments.
      */
     private static final short VERSION = 5;
 
     private static final short WITH_FINGERPRINT = 2;
-    private static final short WITH_PARTITIONS = 3;
+
     private static final short WITH_QUERY_HOSTS = 4;
     private static final short WITH_MOVING_TASKS = 5;
 
@@ -94,14 +94,6 @@ public final class GroupFormat {
             var instance = new Instance(process, workers, host, rack, tags, fingerprint, queryHost);
             return new MemberState(instance, generation, held, positions, stop);
         });
-    }
-
-    /**
-     * Returns whether the member that sent this subscription data may be assigned partitions. The consumer of an older
-     * version would try to read them, and fail.
-     */
-    static boolean acceptsPartitions(byte[] subscription) {
-        return read(subscription, (version, in) -> version >= WITH_PARTITIONS);
     }
 
     /**

@@ -14,7 +14,7 @@ public final class PartitionOwners {
 
     /**
      * Returns the input partitions of each member's tasks, by member id. A moving task counts for the member that still
-     * has it open. Members of versions that cannot be assigned partitions are omitted.
+     * has it open.  Refused members are omitted.
      *
      * @param subscriptions each member's serialized {@link MemberState}
      * @param assignments each member's serialized {@link MemberAssignment}
@@ -29,12 +29,9 @@ public final class PartitionOwners {
         Map<TaskId, String> owners = new HashMap<>(GroupLeader.holders(states));
         Set<String> accepting = new HashSet<>();
         assignments.forEach((member, bytes) -> {
-            byte[] subscription = subscriptions.get(member);
             MemberAssignment assignment = GroupFormat.readAssignment(bytes);
             assignment.active().forEach(task -> owners.put(task, member));
-            if (subscription != null
-                    && GroupFormat.acceptsPartitions(subscription)
-                    && assignment.refusal().isEmpty()) {
+            if (subscriptions.containsKey(member) && assignment.refusal().isEmpty()) {
                 accepting.add(member);
             }
         });

@@ -40,7 +40,7 @@ public record Correction(
     public static String conditions(String output) {
         return "also replace what other producers have written under the table's keys, unless "
                 + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists output:" + output
-                + ". Earlier releases and Kafka Streams send none";
+                + ". Kafka Streams sends none";
     }
 
     public TopicPartition keysOf(int partition) {

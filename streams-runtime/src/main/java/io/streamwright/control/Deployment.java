@@ -157,11 +157,6 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return with(List.of(new Entry.Removal(Keys.MARK)));
     }
 
-    /** Returns a copy that makes the commands of release 43e9629b ask first, since their ledger lacks a rewind. */
-    public Deployment rewound() {
-        return with(List.of(new Entry.FormerLedger(Optional.empty())));
-    }
-
     /** Returns a copy in which each of some topics has an id if it exists, and none otherwise. */
     public Deployment withIdsFor(Set<String> topics, Set<String> existing) {
         Set<String> identified = topicIds().keySet();

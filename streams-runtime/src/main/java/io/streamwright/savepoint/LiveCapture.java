@@ -237,8 +237,8 @@ final class LiveCapture {
         throw new SavepointException("there is no savepoint of application " + application.id() + ", because "
                 + denial.map(refused -> "it is busy, and cannot be asked to pause: " + Causes.message(refused))
                         .orElse(obstacle
-                                + ". An instance does not pause if it hangs, runs an earlier release or cannot read topic "
-                                + layout.inventory().deploymentTopic() + ". Restart or upgrade it, and try again"));
+                                + ". An instance does not pause if it hangs or cannot read topic "
+                                + layout.inventory().deploymentTopic() + ". Restart it, and try again"));
     }
 
     /** Copies until all instances expect the pause and the passes get no shorter. An application that is quiet needs no pause. */

@@ -62,12 +62,8 @@ record Manifest(
             "WARNING: the group's offsets had expired, so the stores may have some of the unread records already";
 
     private static final byte[] MAGIC = "streamwright-savepoint\n".getBytes(UTF_8);
-    private static final int FIRST_FORMAT = 1;
 
-    /** The same layout, with {@link SavedEdits}. Other savepoints keep the first format, which earlier releases read. */
-    private static final int EDITS_FORMAT = 2;
-
-    /** With {@link SourceRows}. Earlier releases would ignore the saved ones, and take the former rows of a restore for edits. */
+    /** Format 2 has added {@link SavedEdits}, and format 3 {@link SourceRows}. All have the same layout. */
     private static final int FORMAT = 3;
 
     Manifest {
@@ -154,7 +150,7 @@ record Manifest(
     byte[] toBytes() {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(MAGIC);
-        out.writeInt(format());
+        out.writeInt(FORMAT);
         writeText(out, applicationId);
         out.writeLong(createdMs);
         writeMap(out, Maps.transformValues(deployment, store -> new String(store.toBytes(), UTF_8)));
@@ -177,14 +173,6 @@ record Manifest(
         }
         out.writeInt(Hashing.crc32c().hashBytes(out.toByteArray()).asInt());
         return out.toByteArray();
-    }
-
-    /** Returns the oldest format whose readers restore all of the content. */
-    private int format() {
-        if (SourceRows.areIn(this)) {
-            return FORMAT;
-        }
-        return edits().isEmpty() ? FIRST_FORMAT : EDITS_FORMAT;
     }
 
     private static void writeTopic(ByteArrayDataOutput out, SavedTopic topic) {

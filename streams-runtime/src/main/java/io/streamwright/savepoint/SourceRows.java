@@ -74,11 +74,6 @@ final class SourceRows {
                         store.isStore() && !store.isOrphaned() && !store.topic().isEmpty() && !store.hasOwnChangelog());
     }
 
-    static boolean areIn(Manifest manifest) {
-        return !manifest.sourceRows().isEmpty()
-                || !storesWithFormerRows(manifest).isEmpty();
-    }
-
     private static Set<String> storesWithFormerRows(Manifest manifest) {
         return Sets.intersection(storesIn(manifest).keySet(), manifest.edits().keySet());
     }

@@ -24,18 +24,6 @@ final class PartitionOwnersTest {
     }
 
     @Test
-    void memberOfVersion2_getsNoPartitions() {
-        byte[] older = holding(FIRST);
-        older[1] = 2;
-
-        assertThat(PartitionOwners.of(
-                        Map.of("older", older, "newer", holding()),
-                        Map.of("older", running(FIRST), "newer", running(SECOND)),
-                        PartitionOwnersTest::inputs))
-                .isEqualTo(Map.of("newer", inputs(SECOND)));
-    }
-
-    @Test
     void refusedMember_getsNoPartitions() {
         byte[] refused = GroupFormat.write(MemberAssignment.refused("another topology"), "");
 

@@ -53,9 +53,7 @@ import io.streamwright.task.input.SavedTimes;
 import io.streamwright.testing.Warnings;
 import io.streamwright.topology.Blueprint;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,9 +144,7 @@ final class CompactedInputTest {
     @ValueSource(strings = {"none", "all"})
     void tableWasCompacted_restoresWithoutAQuestion(String optimization) throws InterruptedException, IOException {
         Savepoint backup = runAndSave(sumOfTable(optimization));
-        assertThat(formatOf(backup))
-                .as("earlier releases must refuse source rows")
-                .isEqualTo(optimization.equals("all") ? 3 : 1);
+
         harness.write("in", "bob", "50");
         harness.write("in", "bob", "21");
         run();
@@ -797,11 +793,6 @@ final class CompactedInputTest {
                 "app",
                 new DeploymentTopic(harness.log(), "app").read().deployment().stores());
         return new InputWatch(() -> readers, log, clock, background, loss -> {});
-    }
-
-    private static int formatOf(Savepoint savepoint) throws IOException {
-        return ByteBuffer.wrap(Files.readAllBytes(savepoint.directory().resolve("manifest")))
-                .getInt("streamwright-savepoint\n".length());
     }
 
     private Topology sumOfTable(String optimization) {

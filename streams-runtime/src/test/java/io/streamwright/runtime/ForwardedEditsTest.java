@@ -33,9 +33,6 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -406,8 +403,6 @@ final class ForwardedEditsTest {
         Savepoint later = save();
         tool().restore(later, OVERWRITING);
 
-        assertThat(formatOf(edited)).isEqualTo(2);
-        assertThat(formatOf(later)).isEqualTo(1);
         assertThat(harness.log().topics().names()).noneMatch(topic -> topic.contains("edits"));
     }
 
@@ -581,10 +576,5 @@ final class ForwardedEditsTest {
             change.accept(edit);
             return Savepoint.open(edit.commit().directory());
         }
-    }
-
-    private static int formatOf(Savepoint savepoint) throws IOException {
-        return ByteBuffer.wrap(Files.readAllBytes(savepoint.directory().resolve("manifest")))
-                .getInt("streamwright-savepoint\n".length());
     }
 }

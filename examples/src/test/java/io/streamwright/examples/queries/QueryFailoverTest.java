@@ -14,7 +14,6 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -191,33 +190,22 @@ final class QueryFailoverTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+", disabledReason = "needs an earlier release")
+    @EnabledIfSystemProperty(named = "long", matches = "true", disabledReason = "starts a cluster of its own")
     void groupHasAnInstanceWithoutRoutedQueries_onlyItsKeysFail() throws Exception {
         startCluster(1, 2);
-        String classPath = System.getProperty("upgrade.from")
-                + File.pathSeparator
-                + Path.of(getClass()
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI());
-        Service leader = new Service(classPath, List.of());
-        awaitShared(2, leader);
-        Service asked = new Service();
-        assertMixedGroup(asked, leader, "leader passes on no addresses");
-        assertMixedGroup(asked, new Service(classPath, List.of()), "its instance serves no queries");
+        assertMixedGroup(new Service(), new Service(List.of()), "its instance serves no queries");
         auditOrder();
         EVENTUALLY.untilAsserted(this::auditOutput);
     }
 
-    private void assertMixedGroup(Service asked, Service released, String reason) {
-        awaitShared(2, asked, released);
+    private void assertMixedGroup(Service asked, Service silent, String reason) {
+        awaitShared(2, asked, silent);
         IntStream.range(0, KEYS).forEach(this::send);
         EVENTUALLY.untilAsserted(() -> assertThat(asked.readSome("impatient"))
                 .map(CompletableFuture::join)
                 .anyMatch(Read::isServed)
                 .anyMatch(read -> read.body().contains(reason)));
-        released.kill();
+        silent.kill();
         awaitProgress(asked);
     }
 
@@ -345,12 +333,10 @@ final class QueryFailoverTest {
         private final Process process;
 
         Service() throws IOException {
-            this(
-                    System.getProperty("java.class.path"),
-                    List.of("inspect.listen=127.0.0.1:0", "query.secret=" + SECRET));
+            this(List.of("inspect.listen=127.0.0.1:0", "query.secret=" + SECRET));
         }
 
-        Service(String classPath, List<String> settings) throws IOException {
+        Service(List<String> settings) throws IOException {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx512m",
@@ -361,7 +347,7 @@ final class QueryFailoverTest {
                     "-Dorg.slf4j.simpleLogger.log.io.streamwright=info",
                     "-Dorg.slf4j.simpleLogger.showDateTime=true",
                     "-cp",
-                    classPath,
+                    System.getProperty("java.class.path"),
                     CountingService.class.getName(),
                     portFile.toString(),
                     "application.id=counter",

@@ -200,10 +200,9 @@ public final class DrainRun {
         Map<TopicPartition, DrainMark> marks = marksIn(reading.offsets());
         return !marks.isEmpty() && marks.values().stream().allMatch(mark -> mark.partitions() <= marks.size())
                 ? Optional.empty()
-                : Optional.of(
-                        "no answer has come from some tasks of "
-                                + instances.name(own -> !marks.keySet().containsAll(own))
-                                + ". A task does not answer while it restores, fails, hangs or is paused, or on an earlier release");
+                : Optional.of("no answer has come from some tasks of "
+                        + instances.name(own -> !marks.keySet().containsAll(own))
+                        + ". A task does not answer while it restores, fails, hangs or is paused");
     }
 
     /** Moves the ends if that is necessary, and returns what is left to do. */

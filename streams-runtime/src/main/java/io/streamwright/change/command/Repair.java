@@ -340,7 +340,7 @@ public final class Repair {
                 application.deploymentTopic().note(writer, new Event.Replays()); // counts only behind the rewind
             }
         }
-        record(writer, next.rewound());
+        record(writer, next);
         commit(writer, membership, offsets);
     }
 

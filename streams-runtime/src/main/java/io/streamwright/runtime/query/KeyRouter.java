@@ -79,9 +79,7 @@ final class KeyRouter {
         if (peers == null) {
             return "is not on this instance, which queries no others: " + remedy;
         }
-        if (assignment.group().activeByQueryHost().isEmpty()) {
-            return "is not on this instance, and the group's leader passes on no addresses: finish the upgrade";
-        }
+
         if (assignment
                 .group()
                 .activeByQueryHost()
@@ -90,6 +88,6 @@ final class KeyRouter {
             return "is on another instance that also advertises " + tasks.queryHost() + ": give each its own "
                     + StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG;
         }
-        return "is moving, or its instance serves no queries: finish any upgrade, and " + remedy;
+        return "is moving, or its instance serves no queries: " + remedy;
     }
 }

@@ -461,8 +461,7 @@ public final class EventTime implements TableGate.Upstream {
             saveOperatorTimes(saved, compact);
         }
         clocks.clocks().forEach(clock -> clock.save(saved, !compact, hasWatermark));
-        outputs.forEach(
-                output -> output.last().save(output.topic, saved, compact ? OptionalLong.empty() : watermarkMs()));
+        outputs.forEach(output -> output.last().save(output.topic, saved));
         if (compact) {
             saved.put(OperatorClocks.TIMES_OMITTED, 1);
             saved.put(WriterProgress.LAST_NUMBER, lastOutputNumber());

@@ -7,7 +7,6 @@ import io.streamwright.task.input.TimeTable;
 import io.streamwright.task.input.TimeTable.Rounding;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -89,13 +88,13 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
         return Math.max(reading.plausible(timeMs), reading.plausible(newestMs) - topicDelayMs);
     }
 
-    /** Adds this to offset metadata. Only earlier releases read {@code inputMs}, the watermark of the task's inputs. */
-    void save(String topic, SavedTimes saved, OptionalLong inputMs) {
+    /** Adds this to offset metadata. */
+    void save(String topic, SavedTimes saved) {
         saved.put(key(topic, "records"), number);
         saved.put(key(topic, "max"), newestMs);
         saved.put(key(topic, "watermark"), timeMs);
         saved.put(key(topic, "limit"), limitMs);
-        inputMs.ifPresent(value -> saved.put(key(topic, "input"), value));
+
         if (delayMs != 0) {
             saved.put(key(topic, "held"), delayMs);
         }

@@ -33,7 +33,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
@@ -199,7 +198,7 @@ class UpstreamMonitorTest {
         commit(0, 1, 900);
         watermarkAfter(0);
         var nothingWritten = new SavedTimes();
-        new WriterProgress(0, -1, -1, 300, 0).save(SHUFFLED.topic(), nothingWritten, OptionalLong.empty());
+        new WriterProgress(0, -1, -1, 300, 0).save(SHUFFLED.topic(), nothingWritten);
         committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of(), nothingWritten).encode()));
         endOffsets.put(source(1), 5L);
 
@@ -577,8 +576,7 @@ class UpstreamMonitorTest {
 
     private void commit(int partition, long records, long timestamp) {
         var saved = new SavedTimes();
-        new WriterProgress(records, timestamp, timestamp, timestamp, 0)
-                .save(SHUFFLED.topic(), saved, OptionalLong.empty());
+        new WriterProgress(records, timestamp, timestamp, timestamp, 0).save(SHUFFLED.topic(), saved);
         committed.put(
                 source(partition),
                 new OffsetAndMetadata(records, new CommittedTime(timestamp, Map.of(), saved).encode()));

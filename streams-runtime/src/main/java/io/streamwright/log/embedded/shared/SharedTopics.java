@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Sends admin operations to the process that has the embedded log open. Thread-safe: each call has its own connection.
@@ -64,11 +63,7 @@ record SharedTopics(Supplier<Connection> connector) implements LogTopics {
 
     @Override
     public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
-        try {
-            return OwnerLink.call(connector, Request.COMPACTED_OFFSETS, List.copyOf(partitions));
-        } catch (UnsupportedVersionException earlierRelease) {
-            return Map.of();
-        }
+        return OwnerLink.call(connector, Request.COMPACTED_OFFSETS, List.copyOf(partitions));
     }
 
     @Override
@@ -144,11 +139,7 @@ record SharedTopics(Supplier<Connection> connector) implements LogTopics {
 
     @Override
     public void checkCreation(TopicSpec spec) {
-        try {
-            OwnerLink.call(connector, Request.CHECK_CREATION, spec);
-        } catch (UnsupportedVersionException olderOwner) {
-            LogTopics.super.checkCreation(spec);
-        }
+        OwnerLink.call(connector, Request.CHECK_CREATION, spec);
     }
 
     @Override
