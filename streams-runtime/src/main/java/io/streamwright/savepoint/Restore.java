@@ -18,8 +18,8 @@ import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputTopicIds;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.PendingGaps;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.sink.FormerTopic;
 import io.streamwright.task.sink.Mirrors;
 import io.streamwright.task.time.MovedTimes;
@@ -217,7 +217,7 @@ record Restore(
     }
 
     private static String metadataOfSink(List<FormerTopic> former) {
-        var saved = new SavedTimes();
+        var saved = new OffsetValues();
         FormerTopic.save(former, saved);
         return new CommittedTime(CommittedTime.UNKNOWN, Map.of(), saved).encode();
     }

@@ -19,7 +19,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +94,7 @@ final class Party implements AutoCloseable {
                         drain().offsets(),
                         offset ->
                                 CommittedTime.decode(offset.metadata()).saved().get(name)),
-                value -> value != SavedTimes.NONE));
+                value -> value != OffsetValues.NONE));
     }
 
     /** Returns whether the settings exempt an output from corrections. */

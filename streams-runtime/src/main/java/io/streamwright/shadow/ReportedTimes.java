@@ -9,7 +9,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.ShadowTopics;
@@ -72,7 +72,7 @@ final class ReportedTimes {
         int before = reported.size();
         incomplete.clear();
         offsets.forEach((input, offset) -> {
-            SavedTimes saved = CommittedTime.decode(offset.metadata()).saved();
+            OffsetValues saved = CommittedTime.decode(offset.metadata()).saved();
             for (String store : stores.keySet()) {
                 OperatorTime.in(saved, store).ifPresent(time -> {
                     times.put(store, input.partition(), time);

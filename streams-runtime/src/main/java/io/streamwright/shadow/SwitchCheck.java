@@ -14,7 +14,7 @@ import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
@@ -315,7 +315,7 @@ final class SwitchCheck {
                         offsets,
                         offset ->
                                 CommittedTime.decode(offset.metadata()).saved().get(OperatorTime.UNREPEATABLE)
-                                        != SavedTimes.NONE)
+                                        != OffsetValues.NONE)
                 .keySet());
         if (!inputs.isEmpty()) {
             ask(

@@ -6,7 +6,7 @@ import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.OffsetKeeper;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorClocks;
@@ -41,7 +41,7 @@ final class TaskOffsets {
     private final List<OffsetKeeper> keepers = new ArrayList<>();
 
     /** The metadata of the last rewind; null before the first. */
-    private @Nullable SavedTimes restored;
+    private @Nullable OffsetValues restored;
 
     private boolean hasReportedCompactTimes;
 
@@ -94,7 +94,7 @@ final class TaskOffsets {
      * @param hasRecords whether the transaction has processed any
      */
     Map<TopicPartition, OffsetAndMetadata> toCommit(boolean hasRecords) {
-        var dueTimes = new SavedTimes();
+        var dueTimes = new OffsetValues();
         context.punctuations().save(dueTimes, !hasRecords && !context.hasWrites());
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (InputQueue queue : inputs.queues().all()) {
@@ -104,9 +104,9 @@ final class TaskOffsets {
         return offsets;
     }
 
-    private String metadata(InputQueue queue, SavedTimes dueTimes) {
+    private String metadata(InputQueue queue, OffsetValues dueTimes) {
         Map<String, Long> closings = context.time().closings();
-        SavedTimes saved = save(queue, false);
+        OffsetValues saved = save(queue, false);
         saved.merge(dueTimes);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
         int maxLength =
@@ -127,8 +127,8 @@ final class TaskOffsets {
                 .encode();
     }
 
-    private SavedTimes save(InputQueue queue, boolean compact) {
-        SavedTimes saved = time.save(queue, compact);
+    private OffsetValues save(InputQueue queue, boolean compact) {
+        OffsetValues saved = time.save(queue, compact);
         for (OffsetKeeper keeper : keepers) {
             keeper.save(queue.partition(), saved);
         }
@@ -148,14 +148,14 @@ final class TaskOffsets {
         });
         boolean commitsStart = false;
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        SavedTimes saved = new SavedTimes();
+        OffsetValues saved = new OffsetValues();
         for (InputQueue queue : inputs.queues().all()) {
             OffsetAndMetadata position = committed.get(queue.partition());
             long offset =
                     position == null ? lookUp(() -> inputs.startOffsets().of(queue.partition())) : position.offset();
             CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
             inputs.rewind(queue, offset, metadata.partitionTime());
-            queue.setHandedRecords(metadata.saved().get(SavedTimes.HANDED_RECORDS, 0));
+            queue.setHandedRecords(metadata.saved().get(OffsetValues.HANDED_RECORDS, 0));
             offsets.put(queue.partition(), offset);
             time.table().unpack(metadata.saved());
             saved.merge(metadata.saved());

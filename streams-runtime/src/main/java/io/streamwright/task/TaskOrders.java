@@ -4,10 +4,10 @@ import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.Restriction;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorTime;
@@ -140,7 +140,7 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes metadata) {
+    public void save(TopicPartition input, OffsetValues metadata) {
         if (areKnown()) {
             saved = mark();
         }
@@ -151,7 +151,7 @@ final class TaskOrders implements OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         saved = DrainMark.in(committed);
         // The former owner may have written the real outputs already, which leaves no mark.
         if (!hasOpened && (saved.isPresent() || source.latest().writesCopies())) {

@@ -49,7 +49,7 @@ import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.state.Stores;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetGap;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.testing.Warnings;
 import io.streamwright.topology.Blueprint;
 import java.io.IOException;
@@ -595,7 +595,7 @@ final class CompactedInputTest {
     private boolean hasCommittedGap(String id) {
         return harness.log().topics().lastCommittedOffsets(id).values().stream()
                 .anyMatch(offset ->
-                        CommittedTime.decode(offset.metadata()).saved().get("gap/in-0//offset") != SavedTimes.NONE);
+                        CommittedTime.decode(offset.metadata()).saved().get("gap/in-0//offset") != OffsetValues.NONE);
     }
 
     @Test

@@ -21,7 +21,7 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import java.util.ArrayList;
@@ -219,8 +219,8 @@ public final class CorrectionFeed {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static SavedTimes progressOf(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> committed) {
-        return SavedTimes.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
+    private static OffsetValues progressOf(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> committed) {
+        return OffsetValues.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
                 .map(offset -> CommittedTime.decode(offset.metadata()).saved())
                 .toList());
     }

@@ -7,8 +7,8 @@ import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.task.input.SavedTimes;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -74,19 +74,19 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
         this.reader = reader;
     }
 
-    static int partsSent(long id, SavedTimes committed) {
+    static int partsSent(long id, OffsetValues committed) {
         return committed.get(ID) == id ? (int) committed.get(PARTS) : 0;
     }
 
     /** Returns those of some outputs in which a task has left keys uncorrected. */
-    static List<String> failedOutputs(long id, Collection<String> outputs, SavedTimes committed) {
+    static List<String> failedOutputs(long id, Collection<String> outputs, OffsetValues committed) {
         return outputs.stream()
-                .filter(output -> committed.get(ID) == id && committed.get(FAILED + output) != SavedTimes.NONE)
+                .filter(output -> committed.get(ID) == id && committed.get(FAILED + output) != OffsetValues.NONE)
                 .toList();
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         hasBegun = committed.get(ID) == id;
         index = partsSent(id, committed);
         offset = hasBegun ? committed.get(OFFSET) : 0;
@@ -99,7 +99,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         if (hasBegun) {
             saved.put(ID, id);
             saved.put(PARTS, index);

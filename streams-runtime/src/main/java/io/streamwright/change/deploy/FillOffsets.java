@@ -7,7 +7,7 @@ import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.Blueprint;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,7 @@ record FillOffsets(Map<TopicPartition, OffsetAndMetadata> committed) {
     }
 
     private boolean haveAllTasks(
-            RecordedFill recorded, Set<String> existingTopics, BiPredicate<Fill, SavedTimes> state) {
+            RecordedFill recorded, Set<String> existingTopics, BiPredicate<Fill, OffsetValues> state) {
         return Maps.filterKeys(recorded.inputs(), existingTopics::contains).entrySet().stream()
                 .allMatch(input -> IntStream.range(0, input.getValue()).allMatch(partition -> {
                     OffsetAndMetadata offset = committed.get(new TopicPartition(input.getKey(), partition));

@@ -9,7 +9,7 @@ import com.google.common.collect.SetMultimap;
 import io.streamwright.change.fill.Stage.Action;
 import io.streamwright.control.Fill;
 import io.streamwright.processor.TaskId;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.SubTopology;
@@ -220,11 +220,11 @@ public final class FillPlan {
     }
 
     /** Returns whether a task with this offset metadata has stages left. */
-    public boolean owesRows(TaskId task, SavedTimes committed) {
+    public boolean owesRows(TaskId task, OffsetValues committed) {
         return stages.containsKey(task.subtopology()) && !hasSent(fill, committed);
     }
 
-    private static boolean hasSent(Fill fill, SavedTimes committed) {
+    private static boolean hasSent(Fill fill, OffsetValues committed) {
         return committed.get(SENT) > fill.id()
                 || (committed.get(SENT) == fill.id() && committed.get(OUTPUTS) == fill.outputsHash());
     }
@@ -235,17 +235,17 @@ public final class FillPlan {
     }
 
     /** Returns whether an involved task with this offset metadata has done its part of a fill. */
-    public static boolean isDone(Fill fill, SavedTimes committed) {
-        return hasSent(fill, committed) && committed.get(SKIPS) == SavedTimes.NONE;
+    public static boolean isDone(Fill fill, OffsetValues committed) {
+        return hasSent(fill, committed) && committed.get(SKIPS) == OffsetValues.NONE;
     }
 
     /** Returns whether it has sent its rows to the stores, whatever is left to do for outputs and outdated records. */
-    public static boolean hasFedStores(Fill fill, SavedTimes committed) {
+    public static boolean hasFedStores(Fill fill, OffsetValues committed) {
         return committed.get(SENT) >= fill.id();
     }
 
     /** Corrects the merged metadata of tasks whose keys another one takes over: it has done its part only if all of them had. */
-    public static void keepCommonProgress(List<SavedTimes> sources, SavedTimes merged) {
+    public static void keepCommonProgress(List<OffsetValues> sources, OffsetValues merged) {
         if (sources.stream()
                 .anyMatch(
                         source -> source.get(SENT) != merged.get(SENT) || source.get(OUTPUTS) != merged.get(OUTPUTS))) {
@@ -254,7 +254,7 @@ public final class FillPlan {
     }
 
     /** Returns the highest id of a fill that a task has worked on; negative if there is none. */
-    public static long lastIdIn(SavedTimes committed) {
+    public static long lastIdIn(OffsetValues committed) {
         return Math.max(committed.get(SENT), committed.get(RUNNING));
     }
 }

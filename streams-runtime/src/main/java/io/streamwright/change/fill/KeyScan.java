@@ -3,7 +3,7 @@ package io.streamwright.change.fill;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.store.ListedKeys;
 import io.streamwright.store.ListedKeys.Listed;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -83,7 +83,7 @@ final class KeyScan {
         return taken;
     }
 
-    void save(SavedTimes saved) {
+    void save(OffsetValues saved) {
         if (last != null) {
             int length = Math.min(SAVED_BYTES, last.get().length);
             ByteBuffer start = ByteBuffer.wrap(Arrays.copyOf(last.get(), SAVED_BYTES));
@@ -101,9 +101,9 @@ final class KeyScan {
      *
      * @param repeats whether to take those again that begin like the last, because some were deleted and cannot be counted
      */
-    void restore(SavedTimes saved, boolean repeats) {
+    void restore(OffsetValues saved, boolean repeats) {
         int length = (int) saved.get(LENGTH);
-        if (length == SavedTimes.NONE) {
+        if (length == OffsetValues.NONE) {
             return;
         }
         ByteBuffer bytes = ByteBuffer.allocate(SAVED_BYTES);

@@ -9,7 +9,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetKeeper;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.TableJoins;
 import java.time.Instant;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ final class LookupWatch implements OffsetKeeper {
     private long takenMs;
 
     /** The highest timestamp beyond that which a joined table has got while its streams were held back. */
-    private long aheadMs = SavedTimes.NONE;
+    private long aheadMs = OffsetValues.NONE;
 
     /**
      * Creates the watch of a task that has not opened.
@@ -109,11 +109,11 @@ final class LookupWatch implements OffsetKeeper {
     static OffsetKeeper ofEndedFill(TaskId task) {
         return new OffsetKeeper() {
             @Override
-            public void save(TopicPartition input, SavedTimes saved) {}
+            public void save(TopicPartition input, OffsetValues saved) {}
 
             @Override
-            public void restore(SavedTimes committed) {
-                if (committed.get(AHEAD) != SavedTimes.NONE) {
+            public void restore(OffsetValues committed) {
+                if (committed.get(AHEAD) != OffsetValues.NONE) {
                     LOG.warn(
                             "task {}: unread records from before {} have waited for a fill, and may be joined with rows that are later than themselves. If there are any, check their results",
                             task,
@@ -161,14 +161,14 @@ final class LookupWatch implements OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
-        if (aheadMs != SavedTimes.NONE && heldStreams.contains(input)) {
+    public void save(TopicPartition input, OffsetValues saved) {
+        if (aheadMs != OffsetValues.NONE && heldStreams.contains(input)) {
             saved.put(AHEAD, aheadMs);
         }
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         aheadMs = committed.get(AHEAD);
         takenMs = task.queues().stream()
                 .mapToLong(InputQueue::partitionTime)

@@ -9,7 +9,7 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorWork;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
     private final StoreAccess stores;
     private final FillRouter router;
 
-    private long sentId = SavedTimes.NONE;
+    private long sentId = OffsetValues.NONE;
     private long outputsHash;
     private int index;
     private long estimatedKeys;
@@ -67,7 +67,7 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         sentId = committed.get(FillPlan.SENT);
         outputsHash = plan.targets().isEmpty()
                 ? committed.get(FillPlan.OUTPUTS)
@@ -167,9 +167,9 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         isAheadOfOffsets = false;
-        if (scan != null || sentId != SavedTimes.NONE) {
+        if (scan != null || sentId != OffsetValues.NONE) {
             saved.put(FillPlan.OUTPUTS, outputsHash);
         }
         if (scan != null) {
@@ -177,7 +177,7 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
             saved.put(STAGE, index);
             scan.save(saved);
             logProgress();
-        } else if (sentId != SavedTimes.NONE) {
+        } else if (sentId != OffsetValues.NONE) {
             saved.put(FillPlan.SENT, sentId);
             if (task.queues().stream()
                     .anyMatch(queue ->

@@ -11,8 +11,8 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders;
-import io.streamwright.task.input.SavedTimes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +94,7 @@ public final class SkipMarks implements OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         if (checksum != 0) {
             saved.put(CHECKSUM, checksum);
         }
@@ -104,7 +104,7 @@ public final class SkipMarks implements OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         checksum = committed.get(CHECKSUM, 0);
     }
 }

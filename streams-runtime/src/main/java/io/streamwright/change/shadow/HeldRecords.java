@@ -4,8 +4,8 @@ import com.google.common.collect.Iterables;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.Blueprint;
 import org.apache.kafka.common.TopicPartition;
@@ -24,11 +24,11 @@ public record HeldRecords(TaskAccess task, Blueprint topology) implements Offset
 
     /** The task's orders have added their entries already. */
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         if (!task.holds(Hold.EVENT_TIME) || !isAtRest(saved)) {
             return;
         }
-        if (saved.get(OperatorTime.UNREPEATABLE) == SavedTimes.NONE
+        if (saved.get(OperatorTime.UNREPEATABLE) == OffsetValues.NONE
                 && input.equals(Iterables.get(task.definition().inputs().keySet(), 0))) {
             HeldChecksum.of(task, topology).ifPresent(sum -> saved.put(CHECKSUM, sum));
         } else {
@@ -36,12 +36,12 @@ public record HeldRecords(TaskAccess task, Blueprint topology) implements Offset
         }
     }
 
-    private static boolean isAtRest(SavedTimes saved) {
+    private static boolean isAtRest(OffsetValues saved) {
         return DrainMark.in(saved)
                 .filter(mark -> mark.state() != DrainMark.State.BUSY)
                 .isPresent();
     }
 
     @Override
-    public void restore(SavedTimes committed) {}
+    public void restore(OffsetValues committed) {}
 }

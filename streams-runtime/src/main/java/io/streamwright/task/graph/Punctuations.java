@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ public final class Punctuations implements TransactionalState {
     private static final long ALWAYS_SAVED_INTERVAL_MS = 60_000;
 
     /** The due time of a series that cannot be continued. */
-    private static final long UNKNOWN = SavedTimes.NONE;
+    private static final long UNKNOWN = OffsetValues.NONE;
 
     private final Timetable streamTime = new Timetable();
     private final Timetable wallClock = new Timetable();
@@ -221,7 +221,7 @@ public final class Punctuations implements TransactionalState {
     }
 
     /** Initializes the processors, whose series continue from the committed due times. */
-    public void restore(SavedTimes saved, Runnable initProcessors) {
+    public void restore(OffsetValues saved, Runnable initProcessors) {
         List<Schedule> made = new ArrayList<>();
         initial = made;
         try {
@@ -250,7 +250,7 @@ public final class Punctuations implements TransactionalState {
     }
 
     /** Reads the due times that earlier releases saved, under the position of each call in its {@code init}. */
-    private static Map<Cadence, Long> savedByPosition(List<Schedule> made, SavedTimes saved) {
+    private static Map<Cadence, Long> savedByPosition(List<Schedule> made, OffsetValues saved) {
         Map<GraphNode, Integer> calls = new HashMap<>();
         Map<Cadence, Long> dueTimes = new HashMap<>();
         for (Schedule schedule : Iterables.limit(made, MAX_SAVED)) {
@@ -286,7 +286,7 @@ public final class Punctuations implements TransactionalState {
      * @param transactionIsEmpty whether the transaction processed and wrote nothing; frequent wall-clock punctuations
      *     then keep their previously saved time, so that they cause no commit
      */
-    public void save(SavedTimes saved, boolean transactionIsEmpty) {
+    public void save(OffsetValues saved, boolean transactionIsEmpty) {
         for (Series each : Iterables.limit(series.values(), MAX_SAVED)) {
             steps++;
             if (!transactionIsEmpty

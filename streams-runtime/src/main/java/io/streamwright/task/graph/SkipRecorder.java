@@ -6,7 +6,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.OffsetKeeper;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.StartOffsets;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         skipped = SkippedOffsets.read(committed, store, queue.partition(), queue.consumedOffset());
         offset = queue.consumedOffset() - 1;
         if (skipped.hasSkips()) {
@@ -74,7 +74,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         if (input.equals(queue.partition())) {
             skipped.write(saved, store, input, queue.consumedOffset());
             context.stores().noteRevision(store, skipped.revision());

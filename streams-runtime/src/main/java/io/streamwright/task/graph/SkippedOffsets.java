@@ -3,7 +3,7 @@ package io.streamwright.task.graph;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -52,13 +52,13 @@ public final class SkippedOffsets {
     }
 
     /** Reads the entries that were committed with an offset. */
-    static SkippedOffsets read(SavedTimes saved, String store, TopicPartition partition, long offset) {
+    static SkippedOffsets read(OffsetValues saved, String store, TopicPartition partition, long offset) {
         String name = name(store, partition, offset);
         var skipped = new SkippedOffsets(saved.get(name, offset));
         skipped.revision = saved.get(name + REVISION, 0);
         for (int index = 0; index < MAX_RUNS; index++) {
             long run = saved.get(name + index);
-            if (run != SavedTimes.NONE) {
+            if (run != OffsetValues.NONE) {
                 skipped.runs.put(run >>> LENGTH_BITS, (run >>> LENGTH_BITS) + (run & MAX_DISTANCE));
             }
         }
@@ -106,7 +106,7 @@ public final class SkippedOffsets {
     /** Returns those of some stores that had skipped any record of a partition at a commit, or may have. */
     public static Stream<String> storesWithSkipsAt(
             TopicPartition partition, long offset, String metadata, Collection<String> stores) {
-        SavedTimes saved = CommittedTime.decode(metadata).saved();
+        OffsetValues saved = CommittedTime.decode(metadata).saved();
         return stores.stream()
                 .filter(store -> read(saved, store, partition, offset).hasSkips());
     }
@@ -115,7 +115,7 @@ public final class SkippedOffsets {
         return read(CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset());
     }
 
-    void write(SavedTimes saved, String store, TopicPartition partition, long offset) {
+    void write(OffsetValues saved, String store, TopicPartition partition, long offset) {
         String name = name(store, partition, offset);
         saved.put(name, knownFromOffset);
         if (revision != 0) {
@@ -173,8 +173,8 @@ public final class SkippedOffsets {
     }
 
     /** Returns the {@link #revision} in a commit; empty if other software has made that. */
-    static OptionalLong revisionIn(SavedTimes saved, String store, TopicPartition partition, long offset) {
-        return saved.get(name(store, partition, offset)) == SavedTimes.NONE
+    static OptionalLong revisionIn(OffsetValues saved, String store, TopicPartition partition, long offset) {
+        return saved.get(name(store, partition, offset)) == OffsetValues.NONE
                 ? OptionalLong.empty()
                 : OptionalLong.of(read(saved, store, partition, offset).revision);
     }

@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
  * rollback.
  *
  * <p>The format is that of Kafka Streams: base64 of a version byte, the partition time, and optionally the number of
- * {@code closings}, each with the length of the store name, the name and the time. {@link SavedTimes} follow. Kafka
+ * {@code closings}, each with the length of the store name, the name and the time. {@link OffsetValues} follow. Kafka
  * Streams and older releases of this library ignore those and do not write them back, so they never go stale.
  *
  * @param partitionTime the partition's highest timestamp; {@link #UNKNOWN} if there is none
  * @param closings by store, the time up to which final window results were emitted
  * @param saved further times, such as the due times of punctuations; must not be changed afterwards
  */
-public record CommittedTime(long partitionTime, Map<String, Long> closings, SavedTimes saved) {
+public record CommittedTime(long partitionTime, Map<String, Long> closings, OffsetValues saved) {
     private static final Logger LOG = LoggerFactory.getLogger(CommittedTime.class);
     private static final byte FIRST_VERSION = 1;
     private static final byte VERSION = 2;
@@ -47,7 +47,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     }
 
     public CommittedTime(long partitionTime, Map<String, Long> closings) {
-        this(partitionTime, closings, new SavedTimes());
+        this(partitionTime, closings, new OffsetValues());
     }
 
     /**
@@ -60,11 +60,11 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     public static CommittedTime compact(
             long partitionTime,
             Map<String, Long> closings,
-            SavedTimes saved,
+            OffsetValues saved,
             TimeTable table,
-            SavedTimes dueTimes,
+            OffsetValues dueTimes,
             int maxLength) {
-        SavedTimes cells = table.extract(saved);
+        OffsetValues cells = table.extract(saved);
         int optionalBytes = roomBytes(maxLength) - saved.sizeBytes() - MIN_TABLE_BYTES;
         Map<String, Long> kept = sizeBytes(closings) <= optionalBytes ? closings : Map.of();
         saved.addFitting(dueTimes, optionalBytes - sizeBytes(kept));
@@ -74,7 +74,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
 
     /** Returns whether all entries of a table fit into {@code maxLength} characters without being packed. */
     static boolean fitsByName(TimeTable table, int maxLength) {
-        return table.size() * SavedTimes.ENTRY_BYTES <= roomBytes(maxLength);
+        return table.size() * OffsetValues.ENTRY_BYTES <= roomBytes(maxLength);
     }
 
     /** Returns the room for closings and saved times. */
@@ -125,7 +125,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
             if (version == FIRST_VERSION || version == VERSION) {
                 long partitionTime = bytes.getLong();
                 return new CommittedTime(
-                        partitionTime, version == VERSION ? closings(bytes) : Map.of(), SavedTimes.readFrom(bytes));
+                        partitionTime, version == VERSION ? closings(bytes) : Map.of(), OffsetValues.readFrom(bytes));
             }
             LOG.warn("offset metadata of unknown version={}: partition time is reset", version);
         } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -25,12 +25,12 @@ public record DrainMark(long drainId, long partitions, State state) {
         WAITING
     }
 
-    public static Optional<DrainMark> in(SavedTimes saved) {
+    public static Optional<DrainMark> in(OffsetValues saved) {
         return Optional.ofNullable(saved.find(STATE))
                 .map(state -> new DrainMark(saved.get(ID), saved.get(PARTITIONS), STATES.get(state.intValue())));
     }
 
-    public void saveIn(SavedTimes saved) {
+    public void saveIn(OffsetValues saved) {
         saved.put(ID, drainId);
         saved.put(PARTITIONS, partitions);
         saved.put(STATE, STATES.indexOf(state));

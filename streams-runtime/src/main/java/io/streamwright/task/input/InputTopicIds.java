@@ -49,7 +49,7 @@ public final class InputTopicIds {
     }
 
     /** Removes the entry from the metadata of an offset that the user has chosen for another topic. */
-    public static void removeFrom(SavedTimes saved) {
+    public static void removeFrom(OffsetValues saved) {
         saved.remove(NAME);
     }
 
@@ -96,12 +96,12 @@ public final class InputTopicIds {
     public OffsetKeeper keeper(ToLongFunction<TopicPartition> offsetToCommit) {
         return new OffsetKeeper() {
             @Override
-            public void save(TopicPartition partition, SavedTimes saved) {
+            public void save(TopicPartition partition, OffsetValues saved) {
                 input(partition).save(offsetToCommit.applyAsLong(partition), saved);
             }
 
             @Override
-            public void restore(SavedTimes committed) {} // merged from all inputs, unlike the argument of rewind
+            public void restore(OffsetValues committed) {} // merged from all inputs, unlike the argument of rewind
 
             @Override
             public boolean needsCommit() {
@@ -249,7 +249,7 @@ public final class InputTopicIds {
             return one.isPresent() && other.isPresent() && !one.equals(other);
         }
 
-        void save(long offset, SavedTimes saved) {
+        void save(long offset, OffsetValues saved) {
             Optional<Topic> topic = known(own);
             lacksEntry = offset > 0 && topic.isEmpty();
             if (offset > 0 && topic.isPresent()) {

@@ -17,18 +17,18 @@ public final class LossMark implements OffsetKeeper {
     }
 
     public static boolean isIn(OffsetAndMetadata offset) {
-        return CommittedTime.decode(offset.metadata()).saved().get(NAME) != SavedTimes.NONE;
+        return CommittedTime.decode(offset.metadata()).saved().get(NAME) != OffsetValues.NONE;
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         if ((isCommitted || inputs.lostOffsets() > 0) && orders.latest().writesCopies()) {
             saved.put(NAME, 1);
         }
     }
 
     @Override
-    public void restore(SavedTimes committed) {
-        isCommitted = committed.get(NAME) != SavedTimes.NONE;
+    public void restore(OffsetValues committed) {
+        isCommitted = committed.get(NAME) != OffsetValues.NONE;
     }
 }

@@ -7,10 +7,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 public interface OffsetKeeper {
     /** Adds its state to the metadata of an input's offset. */
-    void save(TopicPartition input, SavedTimes saved);
+    void save(TopicPartition input, OffsetValues saved);
 
     /** Returns to the last commit, to which the queues have been reset. */
-    void restore(SavedTimes committed);
+    void restore(OffsetValues committed);
 
     /** Returns whether its state must be committed even if the task has no other work. Called in each turn. */
     default boolean needsCommit() {

@@ -35,7 +35,7 @@ public final class PendingGaps implements OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         inOffsets.removeIf(gap -> gap.partition().equals(input));
         for (OffsetGap gap : checks.pendingIn(input)) {
             inOffsets.add(gap);
@@ -50,7 +50,7 @@ public final class PendingGaps implements OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes committed) {
+    public void restore(OffsetValues committed) {
         inOffsets.clear();
         for (InputQueue queue : queues.all()) {
             read(queue, Optional.empty(), committed);
@@ -62,7 +62,7 @@ public final class PendingGaps implements OffsetKeeper {
         }
     }
 
-    private void read(InputQueue queue, Optional<String> loadedStore, SavedTimes committed) {
+    private void read(InputQueue queue, Optional<String> loadedStore, OffsetValues committed) {
         String name = nameOf(queue.partition(), loadedStore);
         long offset = committed.get(name + OFFSET, Long.MAX_VALUE);
         if (offset < queue.consumedOffset()) {
@@ -71,7 +71,7 @@ public final class PendingGaps implements OffsetKeeper {
                     offset,
                     committed.get(name + AGE),
                     /* recordAgeMs= */ 0,
-                    committed.get(name + MARKERS) != SavedTimes.NONE,
+                    committed.get(name + MARKERS) != OffsetValues.NONE,
                     loadedStore.map(store -> new OffsetGap.Load(store, committed.get(name + LOAD_END)))));
         }
     }
@@ -84,7 +84,7 @@ public final class PendingGaps implements OffsetKeeper {
     }
 
     /** Removes the gap that a task has met while it processed an input. */
-    public static void removeFrom(SavedTimes saved, TopicPartition input) {
+    public static void removeFrom(OffsetValues saved, TopicPartition input) {
         Stream.of(OFFSET, AGE, MARKERS).forEach(field -> saved.remove(nameOf(input, Optional.empty()) + field));
     }
 

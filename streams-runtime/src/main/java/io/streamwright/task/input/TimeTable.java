@@ -73,8 +73,8 @@ public final class TimeTable {
     }
 
     /** Removes the table's entries from {@code saved}, and returns them. */
-    SavedTimes extract(SavedTimes saved) {
-        var cells = new SavedTimes();
+    OffsetValues extract(OffsetValues saved) {
+        var cells = new OffsetValues();
         for (Column column : columns) {
             for (String name : column.names) {
                 Long value = saved.remove(name);
@@ -87,7 +87,7 @@ public final class TimeTable {
     }
 
     /** Returns the entries as precisely as {@code maxBytes} allow. With one level per column, that may be exceeded. */
-    byte[] pack(SavedTimes cells, int maxBytes) {
+    byte[] pack(OffsetValues cells, int maxBytes) {
         List<Cells> all =
                 columns.stream().map(column -> new Cells(column, cells)).toList();
         int levels = Math.min(
@@ -117,7 +117,7 @@ public final class TimeTable {
     }
 
     /** Adds the entries that were packed into {@code saved}, unless they belong to another sub-topology or version of it. */
-    public void unpack(SavedTimes saved) {
+    public void unpack(OffsetValues saved) {
         byte[] packed = saved.packed();
         if (packed.length < Long.BYTES || Longs.fromByteArray(packed) != fingerprint) {
             return;
@@ -131,7 +131,7 @@ public final class TimeTable {
         }
     }
 
-    private static void read(ByteBuffer plain, Column column, SavedTimes saved) {
+    private static void read(ByteBuffer plain, Column column, OffsetValues saved) {
         long[] levels = new long[Byte.toUnsignedInt(plain.get()) + 1];
         for (int level = 1; level < levels.length; level++) {
             levels[level] = levels[level - 1] + Varints.read(plain);
@@ -155,7 +155,7 @@ public final class TimeTable {
         /** The indexes in {@code distinct}, the first and then by descending distance from the value before. */
         private final int[] byGap;
 
-        Cells(Column column, SavedTimes cells) {
+        Cells(Column column, OffsetValues cells) {
             this.rounding = column.rounding;
             column.names.forEach(name -> values.add(cells.find(name)));
             long[] sorted = values.stream()

@@ -5,7 +5,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.sink.SinkPosition;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.RawInput;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
     private static final int MAX_GENERATIONS = 4;
 
     /** Returns all generations, in order. */
-    static List<FormerTopic> in(SavedTimes saved) {
+    static List<FormerTopic> in(OffsetValues saved) {
         return IntStream.range(0, MAX_GENERATIONS)
                 .mapToObj(generation -> in(saved, prefixOf(generation)))
                 .flatMap(Optional::stream)
@@ -49,20 +49,20 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
         return generation == 0 ? PREFIX : PREFIX + generation + "-";
     }
 
-    private static Optional<FormerTopic> in(SavedTimes saved, String prefix) {
+    private static Optional<FormerTopic> in(OffsetValues saved, String prefix) {
         return Optional.of(new FormerTopic(
                         new Uuid(saved.get(prefix + "id-high"), saved.get(prefix + "id-low")),
                         saved.get(prefix + "start"),
                         saved.get(prefix + "end"),
                         saved.get(prefix + "copied"),
                         saved.get(prefix + "continues", 0) == 1))
-                .filter(former -> former.endOffset != SavedTimes.NONE);
+                .filter(former -> former.endOffset != OffsetValues.NONE);
     }
 
     /** Returns the generations after a restore. The earlier ones count only while the task has passed none of their records. */
     public static List<FormerTopic> afterRestore(
             Uuid topicId, OffsetAndMetadata committed, long endOffset, long copiedBelow) {
-        SavedTimes saved = CommittedTime.decode(committed.metadata()).saved();
+        OffsetValues saved = CommittedTime.decode(committed.metadata()).saved();
         List<FormerTopic> earlier = in(saved);
         var latest = new FormerTopic(
                 TaskSink.substituteIdIn(saved).orElse(topicId),
@@ -76,13 +76,13 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
     }
 
     /** Adds all generations to offset metadata. */
-    public static void save(List<FormerTopic> generations, SavedTimes saved) {
+    public static void save(List<FormerTopic> generations, OffsetValues saved) {
         for (int generation = 0; generation < generations.size(); generation++) {
             generations.get(generation).save(saved, prefixOf(generation));
         }
     }
 
-    private void save(SavedTimes saved, String prefix) {
+    private void save(OffsetValues saved, String prefix) {
         saved.put(prefix + "id-high", id.getMostSignificantBits());
         saved.put(prefix + "id-low", id.getLeastSignificantBits());
         saved.put(prefix + "start", startOffset);
@@ -98,7 +98,7 @@ public record FormerTopic(Uuid id, long startOffset, long endOffset, long copied
     }
 
     /** Returns which offsets an exception handler has skipped, by the former offset metadata. They are not copied. */
-    public static LongPredicate skippedIn(SavedTimes saved) {
+    public static LongPredicate skippedIn(OffsetValues saved) {
         var skipped = new SkippedRecords();
         skipped.restore(saved);
         return skipped::contains;

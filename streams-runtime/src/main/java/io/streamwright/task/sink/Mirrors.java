@@ -1,7 +1,7 @@
 package io.streamwright.task.sink;
 
 import io.streamwright.sink.MirrorSink;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RowScan;
@@ -38,7 +38,7 @@ public final class Mirrors {
     private final Map<String, Long> filled = new HashMap<>();
     private final List<Refill> refills = new ArrayList<>();
 
-    private SavedTimes committed = new SavedTimes();
+    private OffsetValues committed = new OffsetValues();
 
     Mirrors(TaskInputs inputs, Runnable requestCommit) {
         this.inputs = inputs;
@@ -48,7 +48,7 @@ public final class Mirrors {
     /** Implements {@link OperatorWork.Host#refill}. */
     public void open(String name, MirrorSink<?, ?> mirror, Optional<Supplier<RowScan>> rows, OperatorWork.Host host) {
         long revision = committed.get(REVISION + name);
-        if (revision != SavedTimes.NONE) {
+        if (revision != OffsetValues.NONE) {
             filled.put(name, revision);
         }
         if (rows.isPresent()) {
@@ -66,17 +66,17 @@ public final class Mirrors {
     }
 
     /** Changes offset metadata so that the task refills a mirror, if it has one of that name. */
-    public static void requestRefill(SavedTimes saved, String sink) {
-        if (saved.get(REVISION + sink) != SavedTimes.NONE) {
+    public static void requestRefill(OffsetValues saved, String sink) {
+        if (saved.get(REVISION + sink) != OffsetValues.NONE) {
             saved.put(REVISION + sink, Long.MIN_VALUE); // no revision is negative
         }
     }
 
-    void save(SavedTimes saved) {
+    void save(OffsetValues saved) {
         filled.forEach((name, revision) -> saved.put(REVISION + name, revision));
     }
 
-    void restore(SavedTimes saved) {
+    void restore(OffsetValues saved) {
         committed = saved;
         filled.clear();
         refills.clear();
@@ -132,7 +132,7 @@ public final class Mirrors {
 
         private boolean hasRowsToSend() {
             OptionalLong found = lookup.result().getNow(OptionalLong.empty());
-            return found.isPresent() && found.getAsLong() != filled.getOrDefault(name, SavedTimes.NONE);
+            return found.isPresent() && found.getAsLong() != filled.getOrDefault(name, OffsetValues.NONE);
         }
 
         private boolean isCurrent() {
@@ -212,7 +212,7 @@ public final class Mirrors {
         /** An outage must not fail the table's task. The tasks of the sink pass such errors to the handler. */
         private OptionalLong read() {
             try {
-                return OptionalLong.of(mirror.revision() & Long.MAX_VALUE); // never SavedTimes.NONE
+                return OptionalLong.of(mirror.revision() & Long.MAX_VALUE); // never OffsetValues.NONE
             } catch (RuntimeException e) {
                 LOG.warn("cannot check whether sink {} lacks rows, and will try again: {}", name, e.toString());
                 return OptionalLong.empty();

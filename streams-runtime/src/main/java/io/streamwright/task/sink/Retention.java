@@ -1,6 +1,6 @@
 package io.streamwright.task.sink;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,12 +43,12 @@ final class Retention {
         return purgeableBelow;
     }
 
-    void save(SavedTimes saved) {
+    void save(OffsetValues saved) {
         saved.put(KEPT_BELOW, keptBelow);
         saved.put(KEPT_SINCE_MS, keptSinceMs);
     }
 
-    void restore(SavedTimes saved) {
+    void restore(OffsetValues saved) {
         purgeableBelow = 0;
         keptBelow = saved.get(KEPT_BELOW, 0);
         keptSinceMs = saved.get(KEPT_SINCE_MS, 0);

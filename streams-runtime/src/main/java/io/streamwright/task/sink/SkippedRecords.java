@@ -1,6 +1,6 @@
 package io.streamwright.task.sink;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -48,7 +48,7 @@ final class SkippedRecords {
         latest.clear();
     }
 
-    void save(SavedTimes saved, long committedOffset) {
+    void save(OffsetValues saved, long committedOffset) {
         if (settledBelow > committedOffset) {
             saved.put(SETTLED_BELOW, settledBelow);
         }
@@ -58,10 +58,10 @@ final class SkippedRecords {
         }
     }
 
-    void restore(SavedTimes saved) {
+    void restore(OffsetValues saved) {
         settledBelow = saved.get(SETTLED_BELOW, 0);
         latest.clear();
-        for (int index = 0; saved.get(LATEST + index) != SavedTimes.NONE; index++) {
+        for (int index = 0; saved.get(LATEST + index) != OffsetValues.NONE; index++) {
             latest.add(saved.get(LATEST + index));
         }
     }

@@ -6,7 +6,7 @@ import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetKeeper;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.RawInput;
@@ -118,7 +118,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
         return substituteId.orElse(ofLog);
     }
 
-    static Optional<Uuid> substituteIdIn(SavedTimes saved) {
+    static Optional<Uuid> substituteIdIn(OffsetValues saved) {
         return Optional.of(saved.get(SUBSTITUTE_ID, 0))
                 .filter(bits -> bits != 0)
                 .map(SubstituteId.RECORDED::withLowerHalf);
@@ -157,7 +157,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
     }
 
     @Override
-    public void save(TopicPartition input, SavedTimes saved) {
+    public void save(TopicPartition input, OffsetValues saved) {
         mirrors.save(saved);
         if (delivery != null) {
             skipped.save(saved, offsetOf(queue()));
@@ -168,7 +168,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
     }
 
     @Override
-    public void restore(SavedTimes saved) {
+    public void restore(OffsetValues saved) {
         mirrors.restore(saved);
         skipped.restore(saved);
         retention.restore(saved);

@@ -9,9 +9,9 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.input.TimeTable;
@@ -119,7 +119,7 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     /** Resets all times to their committed values, and initializes the operators. The queues must have been reset. */
-    public void rewind(SavedTimes saved, Runnable initOperators) {
+    public void rewind(OffsetValues saved, Runnable initOperators) {
         clocks.rewind(saved);
         followLayout(saved);
         outputs = layout.outputs(task).stream()
@@ -135,7 +135,7 @@ public final class EventTime implements TableGate.Upstream {
         decideWaits();
     }
 
-    private void followLayout(SavedTimes saved) {
+    private void followLayout(OffsetValues saved) {
         layout = monitor.layout();
         advancesWhenIdle = layout.settings.advancesWhenIdle()
                 && (timed.usesTime() || !layout.outputs(task).isEmpty());
@@ -249,7 +249,7 @@ public final class EventTime implements TableGate.Upstream {
      */
     public void poll(long nowMs, boolean othersWait) {
         if (monitor.layout() != layout) {
-            SavedTimes current = new SavedTimes();
+            OffsetValues current = new OffsetValues();
             inputs.values().forEach(input -> input.save(current, true));
             followLayout(current);
             decideWaits();
@@ -451,8 +451,8 @@ public final class EventTime implements TableGate.Upstream {
      *
      * @param compact whether the only entries whose number depends on the topology must be those of the {@link #table}
      */
-    public SavedTimes save(InputQueue queue, boolean compact) {
-        SavedTimes saved = new SavedTimes();
+    public OffsetValues save(InputQueue queue, boolean compact) {
+        OffsetValues saved = new OffsetValues();
         input(queue).save(saved, !outputs.isEmpty() && awaited.contains(input(queue)));
         if (passes || !outputs.isEmpty()) {
             clocks.nodes().forEach(node -> node.save(saved, compact));
@@ -478,7 +478,7 @@ public final class EventTime implements TableGate.Upstream {
         return saved;
     }
 
-    private void saveOperatorTimes(SavedTimes saved, boolean compact) {
+    private void saveOperatorTimes(OffsetValues saved, boolean compact) {
         Map<String, OperatorTime> times = new TreeMap<>();
         for (NodeTime node : clocks.nodes()) {
             node.report(

@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 
 /**
  * Advances the event time of a source partition at the pace of the wall clock while it is caught up and silent, so that
@@ -27,7 +27,7 @@ final class IdleAdvance {
     private long lastStep;
     private long advancedMs;
 
-    IdleAdvance(InputQueue queue, long delayMs, SavedTimes saved) {
+    IdleAdvance(InputQueue queue, long delayMs, OffsetValues saved) {
         this.queue = queue;
         this.delayMs = delayMs;
         this.key = "idle/" + queue.partition().topic();
@@ -62,7 +62,7 @@ final class IdleAdvance {
         return Math.max(advancedMs, last.plausible(queue.partitionTime()));
     }
 
-    void save(SavedTimes saved) {
+    void save(OffsetValues saved) {
         if (advancedMs > last.plausible(queue.partitionTime())) {
             saved.put(key, advancedMs);
         }

@@ -4,7 +4,7 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -40,7 +40,7 @@ final class InputTime {
     private long passedIdleAt;
 
     /** Restores the time from committed offset metadata. */
-    InputTime(InputQueue queue, boolean hasWatermark, long idleAdvanceMs, SavedTimes saved) {
+    InputTime(InputQueue queue, boolean hasWatermark, long idleAdvanceMs, OffsetValues saved) {
         this.queue = queue;
         this.hasWatermark = hasWatermark;
         this.advancesWhenIdle = idleAdvanceMs >= 0;
@@ -176,9 +176,9 @@ final class InputTime {
         return !pending.isEmpty() || (!isIdle() && timeMs() < Math.max(latest.leaderMs(), leaderMs - latest.delayMs()));
     }
 
-    void save(SavedTimes saved, boolean withIdleAt) {
+    void save(OffsetValues saved, boolean withIdleAt) {
         if (queue.handedRecords() > 0) {
-            saved.put(SavedTimes.HANDED_RECORDS, queue.handedRecords());
+            saved.put(OffsetValues.HANDED_RECORDS, queue.handedRecords());
         }
         if (withIdleAt) {
             saved.put(InputProgress.idleKey(topic()), passedIdleAt);

@@ -3,7 +3,7 @@ package io.streamwright.task.time;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class MovedTimes {
      * @param input the input's former name
      * @param newNames of the internal topics, by their former names
      */
-    public static void adapt(SavedTimes saved, String input, Map<String, String> newNames) {
+    public static void adapt(OffsetValues saved, String input, Map<String, String> newNames) {
         // These two are offsets. Their lowest values make readers wait for the task's next commit.
         replace(saved, Reading.PROCESSED, Reading.NONE_PROCESSED);
         replace(saved, InputProgress.idleKey(input), InputProgress.LIVE);
@@ -55,14 +55,14 @@ public final class MovedTimes {
         long streamTimeMs = sources.stream()
                 .mapToLong(source -> source.saved().get(EventTime.STREAM_TIME, source.partitionTime()))
                 .reduce(CommittedTime.UNKNOWN, Math::max);
-        var needed = new SavedTimes();
+        var needed = new OffsetValues();
         needed.put(EventTime.STREAM_TIME, streamTimeMs);
         needed.put(OperatorClocks.TIMES_OMITTED, 1);
         needed.put(OperatorClocks.PAUSED, 1);
         needed.put(WriterProgress.LAST_NUMBER, 0);
         needed.put(Reading.PROCESSED, Reading.NONE_PROCESSED);
 
-        var all = new SavedTimes();
+        var all = new OffsetValues();
         sources.forEach(source -> all.merge(source.saved()));
         all.remove(Reading.PROCESSED);
         all.merge(needed);
@@ -78,13 +78,13 @@ public final class MovedTimes {
      * @param newestMs the highest timestamp in the store
      */
     public static long clockTimeMs(List<CommittedTime> ofInputs, String store, long newestMs) {
-        SavedTimes saved = SavedTimes.union(Lists.transform(ofInputs, CommittedTime::saved));
-        boolean isOmitted = saved.get(OperatorClocks.TIMES_OMITTED) != SavedTimes.NONE
+        OffsetValues saved = OffsetValues.union(Lists.transform(ofInputs, CommittedTime::saved));
+        boolean isOmitted = saved.get(OperatorClocks.TIMES_OMITTED) != OffsetValues.NONE
                 || ofInputs.stream().allMatch(CommittedTime.NONE::equals);
-        return isOmitted ? SavedTimes.NONE : saved.get(SharedClock.keyOf(store), newestMs);
+        return isOmitted ? OffsetValues.NONE : saved.get(SharedClock.keyOf(store), newestMs);
     }
 
-    private static void replace(SavedTimes saved, String name, long value) {
+    private static void replace(OffsetValues saved, String name, long value) {
         if (saved.remove(name) != null) {
             saved.put(name, value);
         }

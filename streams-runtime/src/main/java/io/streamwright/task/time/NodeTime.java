@@ -5,7 +5,7 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.processor.PunctuationType;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
@@ -406,7 +406,7 @@ public final class NodeTime {
                                     depth.getAsInt(),
                                     clock.rule(),
                                     clock.dueMs(),
-                                    clock.mayBeOverdue() ? clock.closedEndMs() + 1 : SavedTimes.NONE));
+                                    clock.mayBeOverdue() ? clock.closedEndMs() + 1 : OffsetValues.NONE));
         }
     }
 
@@ -429,7 +429,7 @@ public final class NodeTime {
         return !hasStores || (hasFixedOrder && inputs.size() <= 1);
     }
 
-    void save(SavedTimes saved, boolean compact) {
+    void save(OffsetValues saved, boolean compact) {
         if (firedMs != UNKNOWN && !compact) {
             saved.put("fired/" + name, firedMs);
         }
@@ -441,7 +441,7 @@ public final class NodeTime {
         }
     }
 
-    void rewind(SavedTimes saved) {
+    void rewind(OffsetValues saved) {
         clock = null;
         punctuates = false;
         usesWallClock = false;

@@ -1,6 +1,6 @@
 package io.streamwright.task.time;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SubTopology;
@@ -40,7 +40,7 @@ public final class OperatorClocks {
     private boolean waitsForHeldResults;
     private boolean advancesWhenIdle;
     private Map<String, Long> shared = Map.of();
-    private SavedTimes committed = new SavedTimes();
+    private OffsetValues committed = new OffsetValues();
     /** Null if operators were initialized or closed since it was decided. Only they know what they hold. */
     private @Nullable List<NodeTime> waiting;
     /** Starts a node's turn; null outside a pass. */
@@ -101,7 +101,7 @@ public final class OperatorClocks {
 
     SharedClock clock(String name, long newestMs, long loggedMs, LongUnaryOperator earliestResult) {
         operatorsChanged();
-        boolean isBehind = committed.get(TIMES_OMITTED) != SavedTimes.NONE;
+        boolean isBehind = committed.get(TIMES_OMITTED) != OffsetValues.NONE;
         paused |= isBehind; // it must catch up, and finish any emission, before the task takes a record
         long unsavedMs = isBehind ? loggedMs : newestMs;
         return clocks.computeIfAbsent(
@@ -282,10 +282,10 @@ public final class OperatorClocks {
     }
 
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */
-    void rewind(SavedTimes saved) {
+    void rewind(OffsetValues saved) {
         committed = saved;
-        mayHaveGoneBack = saved.get(TIMES_OMITTED) != SavedTimes.NONE;
-        paused = saved.get(PAUSED) != SavedTimes.NONE;
+        mayHaveGoneBack = saved.get(TIMES_OMITTED) != OffsetValues.NONE;
+        paused = saved.get(PAUSED) != OffsetValues.NONE;
         clocks.clear();
         nodes.values().forEach(node -> node.rewind(saved));
     }

@@ -1,6 +1,6 @@
 package io.streamwright.task.time;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.Optional;
 
 /**
@@ -42,12 +42,12 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long
 
     /** For an operator whose due times are in its rows. */
     static OperatorTime byRow(long timeMs, long newestMs, int depth) {
-        return new OperatorTime(timeMs, newestMs, depth, BY_ROW, SavedTimes.NONE, SavedTimes.NONE);
+        return new OperatorTime(timeMs, newestMs, depth, BY_ROW, OffsetValues.NONE, OffsetValues.NONE);
     }
 
-    public static Optional<OperatorTime> in(SavedTimes saved, String store) {
+    public static Optional<OperatorTime> in(OffsetValues saved, String store) {
         long kind = saved.get(KIND + store);
-        return kind == SavedTimes.NONE
+        return kind == OffsetValues.NONE
                 ? Optional.empty()
                 : Optional.of(new OperatorTime(
                         saved.get(TIME + store),
@@ -58,7 +58,7 @@ public record OperatorTime(long timeMs, long newestMs, int depth, int rule, long
                         saved.get(AWAITED + store)));
     }
 
-    void saveIn(SavedTimes saved, String store) {
+    void saveIn(OffsetValues saved, String store) {
         saved.put(TIME + store, timeMs);
         saved.put(NEWEST + store, newestMs);
         saved.put(KIND + store, ((long) depth << Integer.SIZE) | Integer.toUnsignedLong(rule));

@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.List;
 
 /**
@@ -17,7 +17,7 @@ final class OutputTime {
     private WriterProgress last;
 
     /** Restores the progress from committed offset metadata. */
-    OutputTime(String topic, List<NodeTime> sinks, SavedTimes saved) {
+    OutputTime(String topic, List<NodeTime> sinks, OffsetValues saved) {
         this.topic = topic;
         this.sinks = sinks;
         this.last = WriterProgress.load(topic, saved, UNKNOWN).orElse(WriterProgress.NONE);

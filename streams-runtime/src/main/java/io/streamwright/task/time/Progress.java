@@ -1,7 +1,7 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Maps;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ record Progress(
                                 .getOrDefault(input.topic(), TopicProgress.NONE)
                                 .input()
                         : InputProgress.ofSource(input, now, earlier));
-        SavedTimes all = now.saved(
+        OffsetValues all = now.saved(
                 layout.sharedKeys.isEmpty() ? Set.of() : now.positions().keySet());
         Map<String, Long> newShared = Map.copyOf(Maps.filterValues(
                 Maps.asMap(layout.sharedKeys, key -> all.get(key, Long.MAX_VALUE)),

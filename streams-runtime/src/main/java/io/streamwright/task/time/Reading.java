@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -88,8 +88,8 @@ record Reading(
     }
 
     /** Returns the times that are committed with the partitions' offsets. */
-    SavedTimes saved(Set<TopicPartition> partitions) {
-        return SavedTimes.union(
+    OffsetValues saved(Set<TopicPartition> partitions) {
+        return OffsetValues.union(
                 partitions.stream().map(one -> position(one).time.saved()).toList());
     }
 
@@ -109,7 +109,7 @@ record Reading(
 
         /** Returns this position for a task that has results to emit before it takes input. */
         Position busy() {
-            var saved = new SavedTimes();
+            var saved = new OffsetValues();
             saved.merge(time.saved());
             saved.put(OperatorClocks.PAUSED, 1);
             saved.put(PROCESSED, NONE_PROCESSED);
@@ -117,7 +117,7 @@ record Reading(
         }
 
         long handedRecords() {
-            return time.saved().get(SavedTimes.HANDED_RECORDS, 0);
+            return time.saved().get(OffsetValues.HANDED_RECORDS, 0);
         }
 
         /** Returns the offset below which no record waits for a call. */

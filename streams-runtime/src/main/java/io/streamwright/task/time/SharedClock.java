@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.hash.Hashing;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ final class SharedClock implements OperatorClock {
     private final OperatorClocks task;
     private final String key;
     private final LongUnaryOperator earliestResult;
-    private final SavedTimes committed;
+    private final OffsetValues committed;
     private final List<NodeTime> users = new ArrayList<>();
     private final Map<String, Long> notes = new HashMap<>();
 
@@ -63,7 +63,7 @@ final class SharedClock implements OperatorClock {
             long newestMs,
             long unsavedMs,
             LongUnaryOperator earliestResult,
-            SavedTimes committed) {
+            OffsetValues committed) {
         this.task = task;
         this.store = name;
         this.key = keyOf(name);
@@ -302,7 +302,7 @@ final class SharedClock implements OperatorClock {
     }
 
     /** Saves the notes, the newest timestamp if other tasks need it, and the time unless the operator's store has it. */
-    void save(SavedTimes saved, boolean withTime, boolean sharesNewest) {
+    void save(OffsetValues saved, boolean withTime, boolean sharesNewest) {
         if (withTime && timeMs != newestMs) {
             saved.put(key, timeMs);
         }

@@ -7,7 +7,7 @@ import static java.util.Optional.empty;
 
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -161,17 +161,17 @@ record TopicProgress(
                 Reading earlier,
                 Map<String, TopicProgress> upstream) {
             Set<TopicPartition> inputs = spec.inputs();
-            SavedTimes saved = now.saved(inputs);
+            OffsetValues saved = now.saved(inputs);
             WriterProgress current = WriterProgress.of(spec, layout, now);
             WriterProgress before = WriterProgress.of(spec, layout, earlier);
             long lastNumber = earlier.saved(inputs).get(WriterProgress.LAST_NUMBER);
             boolean hasWritten = current.number() != before.number()
                     && (current.number() > lastNumber || lastNumber > saved.get(WriterProgress.LAST_NUMBER));
             boolean isSilent = !hasWritten
-                    && saved.get(OperatorClocks.PAUSED) == SavedTimes.NONE
+                    && saved.get(OperatorClocks.PAUSED) == OffsetValues.NONE
                     && now.covers(inputs)
                     && now.hasReached(inputs, earlier, Reading.Position::offset);
-            long idleAt = isSilent && saved.get(Reading.PROCESSED) == SavedTimes.NONE ? 0 : LIVE;
+            long idleAt = isSilent && saved.get(Reading.PROCESSED) == OffsetValues.NONE ? 0 : LIVE;
             for (TopicPartition input : inputs) {
                 TopicProgress topic = upstream.get(input.topic());
                 long inputIdleAt = (topic == null ? InputProgress.ofSource(input, now, earlier) : topic.input).idleAt();

@@ -6,7 +6,7 @@ import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class UpstreamMonitor {
     private BooleanSupplier ignoresSilence = () -> false;
 
     private volatile WatermarkLayout layout;
-    private volatile BiPredicate<TaskSpec, SavedTimes> owesRows = (task, committed) -> false;
+    private volatile BiPredicate<TaskSpec, OffsetValues> owesRows = (task, committed) -> false;
     private volatile Progress latest = Progress.NONE;
     private volatile long readAtMs = Long.MIN_VALUE;
     private volatile long changedAtMs;
@@ -119,7 +119,7 @@ public final class UpstreamMonitor {
     }
 
     /** Makes time wait for the tasks that have yet to send old rows, as judged by what they have committed. Call it before any task opens. */
-    public void awaitRows(BiPredicate<TaskSpec, SavedTimes> areOwed) {
+    public void awaitRows(BiPredicate<TaskSpec, OffsetValues> areOwed) {
         owesRows = areOwed;
         layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings, areOwed);
     }

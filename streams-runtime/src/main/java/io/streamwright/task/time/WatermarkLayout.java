@@ -8,7 +8,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,7 +35,7 @@ final class WatermarkLayout {
     final TimeSettings settings;
 
     private final Map<Integer, TimedNodes> timedNodes;
-    private final BiPredicate<TaskSpec, SavedTimes> owesRows;
+    private final BiPredicate<TaskSpec, OffsetValues> owesRows;
 
     /** The tasks that send old rows after this deployment, in no order of time. */
     private final List<TaskSpec> filling;
@@ -48,10 +48,10 @@ final class WatermarkLayout {
             Map<Integer, TimedNodes> timedNodes,
             List<TaskSpec> tasks,
             TimeSettings settings,
-            BiPredicate<TaskSpec, SavedTimes> owesRows) {
+            BiPredicate<TaskSpec, OffsetValues> owesRows) {
         this.owesRows = owesRows;
         this.filling = tasks.stream()
-                .filter(task -> owesRows.test(task, new SavedTimes()))
+                .filter(task -> owesRows.test(task, new OffsetValues()))
                 .toList();
         this.timedNodes = timedNodes;
         this.tasks = tasks;
@@ -129,7 +129,8 @@ final class WatermarkLayout {
                     .toList();
             if (owesRows.test(
                     task,
-                    SavedTimes.union(own.stream().map(one -> one.time().saved()).toList()))) {
+                    OffsetValues.union(
+                            own.stream().map(one -> one.time().saved()).toList()))) {
                 task.inputs().keySet().forEach(input -> positions.computeIfPresent(input, (any, one) -> one.busy()));
             }
         }

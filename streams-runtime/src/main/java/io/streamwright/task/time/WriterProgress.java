@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.TimeTable;
 import io.streamwright.task.input.TimeTable.Rounding;
 import java.util.List;
@@ -57,7 +57,7 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
      * stands in for it. Progress that another version of the topology has packed is unknown, but may be behind that time. So are the rows of a fill.
      */
     static WriterProgress of(WatermarkLayout.Writer writer, WatermarkLayout layout, Reading reading) {
-        SavedTimes saved = reading.saved(writer.inputs());
+        OffsetValues saved = reading.saved(writer.inputs());
         long partitionTimeMs = UNKNOWN;
         long offsets = 0;
         for (TopicPartition input : writer.inputs()) {
@@ -65,19 +65,19 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
                     Math.max(partitionTimeMs, reading.position(input).time().partitionTime());
             offsets += reading.position(input).offset();
         }
-        long timeMs = saved.get(LAST_NUMBER) == SavedTimes.NONE && !layout.hasFill() ? partitionTimeMs : UNKNOWN;
+        long timeMs = saved.get(LAST_NUMBER) == OffsetValues.NONE && !layout.hasFill() ? partitionTimeMs : UNKNOWN;
         return load(writer.topic(), saved, partitionTimeMs)
                 .orElse(new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0));
     }
 
     /** Returns the committed progress, if there is any. Earlier releases commit no limit, but their input's time. */
-    static Optional<WriterProgress> load(String topic, SavedTimes saved, long partitionTimeMs) {
+    static Optional<WriterProgress> load(String topic, OffsetValues saved, long partitionTimeMs) {
         long number = saved.get(key(topic, "records"));
         long delayMs = saved.get(key(topic, "held"), 0);
         long limitMs = saved.get(key(topic, "limit"), saved.get(key(topic, "input"), partitionTimeMs) - delayMs);
         var progress = new WriterProgress(
                 number, saved.get(key(topic, "max")), saved.get(key(topic, "watermark")), limitMs, delayMs);
-        return number == SavedTimes.NONE ? Optional.empty() : Optional.of(progress);
+        return number == OffsetValues.NONE ? Optional.empty() : Optional.of(progress);
     }
 
     /**
@@ -89,7 +89,7 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
     }
 
     /** Adds this to offset metadata. */
-    void save(String topic, SavedTimes saved) {
+    void save(String topic, OffsetValues saved) {
         saved.put(key(topic, "records"), number);
         saved.put(key(topic, "max"), newestMs);
         saved.put(key(topic, "watermark"), timeMs);

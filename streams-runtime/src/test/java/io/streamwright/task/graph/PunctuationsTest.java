@@ -6,7 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.Record;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,13 +67,13 @@ class PunctuationsTest {
     @Test
     void scheduleRecreatedAfterARewind_continuesWhereTheCommittedOneStood() {
         // given a schedule that is due next at 60, committed, and then run at 60
-        rewind(new SavedTimes(), () -> everyTenFrom(10));
+        rewind(new OffsetValues(), () -> everyTenFrom(10));
         wallClock(57);
         commit();
         wallClock(60);
         ran.clear();
         // when the processor is recreated at 65 and schedules again
-        rewind(new SavedTimes(), () -> everyTenFrom(75));
+        rewind(new OffsetValues(), () -> everyTenFrom(75));
         // then what was not committed runs again
         wallClock(65);
         assertThat(ran).containsExactly(65L);
@@ -81,11 +81,11 @@ class PunctuationsTest {
 
     @Test
     void commitSucceededWithoutAResponse_scheduleContinuesFromItsMetadata() {
-        rewind(new SavedTimes(), () -> everyTenFrom(10));
+        rewind(new OffsetValues(), () -> everyTenFrom(10));
         wallClock(10);
         commit();
         wallClock(20);
-        SavedTimes saved = new SavedTimes();
+        OffsetValues saved = new OffsetValues();
         punctuations.save(saved, false);
         punctuations.sealed();
 
@@ -96,7 +96,7 @@ class PunctuationsTest {
 
     @Test
     void dueTimeSavedByAnEarlierRelease_isContinued() {
-        SavedTimes saved = new SavedTimes();
+        OffsetValues saved = new OffsetValues();
         saved.put("node#2#WALL_CLOCK_TIME#10", 60);
 
         rewind(saved, () -> {
@@ -118,7 +118,7 @@ class PunctuationsTest {
                 punctuations.schedule(node, type, index, OptionalLong.empty(), many + index, ran::add);
             }
         };
-        rewind(new SavedTimes(), inInit ? scheduleAll : () -> {});
+        rewind(new OffsetValues(), inInit ? scheduleAll : () -> {});
         if (!inInit) {
             scheduleAll.run();
         }
@@ -162,7 +162,7 @@ class PunctuationsTest {
     @ParameterizedTest
     @CsvSource({"committed,1,true", "committed,2,false", "uncommitted,1,false", "cancelled,1,false"})
     void scheduleMadeOutsideInit_isMissedOnlyIfNothingMakesItAgain(String state, int inNextInit, boolean isMissed) {
-        rewind(new SavedTimes(), () -> everyTenFrom(10));
+        rewind(new OffsetValues(), () -> everyTenFrom(10));
         punctuations.expectRebuildBy(node);
         commit();
         Cancellable later =
@@ -174,7 +174,7 @@ class PunctuationsTest {
             commit();
         }
 
-        rewind(new SavedTimes(), () -> LongStream.range(0, inNextInit).forEach(this::everyTenFrom));
+        rewind(new OffsetValues(), () -> LongStream.range(0, inNextInit).forEach(this::everyTenFrom));
 
         assertThat(punctuations.hasMissedRebuild(node)).isEqualTo(isMissed);
     }
@@ -184,12 +184,12 @@ class PunctuationsTest {
     }
 
     private void commit() {
-        punctuations.save(new SavedTimes(), false);
+        punctuations.save(new OffsetValues(), false);
         punctuations.sealed();
         punctuations.committed();
     }
 
-    private void rewind(SavedTimes saved, Runnable init) {
+    private void rewind(OffsetValues saved, Runnable init) {
         punctuations.cancelAll(node);
         punctuations.rewound();
         punctuations.restore(saved, init);

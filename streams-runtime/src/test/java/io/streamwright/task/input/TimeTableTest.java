@@ -28,7 +28,7 @@ class TimeTableTest {
         Map<String, Long> values = new HashMap<>();
         for (String name : Iterables.concat(names("down", rows), names("up", rows))) {
             switch (random.nextInt(20)) {
-                case 0 -> values.put(name, SavedTimes.NONE);
+                case 0 -> values.put(name, OffsetValues.NONE);
                 case 1 -> values.put(name, Long.MAX_VALUE);
                 case 2 -> values.put(name, -random.nextLong(1_000));
                 case 3 -> values.remove(name);
@@ -36,10 +36,10 @@ class TimeTableTest {
             }
         }
 
-        String metadata = compact(table(rows), values, Map.of(), new SavedTimes());
+        String metadata = compact(table(rows), values, Map.of(), new OffsetValues());
 
         assertThat(metadata).hasSizeLessThan(1_000);
-        SavedTimes read = read(table(rows), metadata);
+        OffsetValues read = read(table(rows), metadata);
         for (String name : Iterables.concat(names("down", rows), names("up", rows))) {
             Long value = values.get(name);
             if (value == null || rows <= 20) {
@@ -61,14 +61,14 @@ class TimeTableTest {
         values.put("down0", 0L);
         values.put("down1", NOW_MS * 1_000);
 
-        SavedTimes read = read(table(200), compact(table(200), values, Map.of(), new SavedTimes()));
+        OffsetValues read = read(table(200), compact(table(200), values, Map.of(), new OffsetValues()));
 
         values.forEach((name, value) -> assertThat(read.get(name)).isBetween(value - 50, value + 50));
     }
 
     @Test
     void tableOfAnotherTopology_yieldsNoValues() {
-        SavedTimes read = read(table(3), compact(table(2), Map.of("down0", NOW_MS), Map.of(), new SavedTimes()));
+        OffsetValues read = read(table(3), compact(table(2), Map.of("down0", NOW_MS), Map.of(), new OffsetValues()));
 
         assertThat(read.find("down0")).isNull();
         assertThat(read.get("other")).isEqualTo(7);
@@ -78,13 +78,13 @@ class TimeTableTest {
     @CsvSource({"10, 10", "200, 0"})
     void closingsAndDueTimes_areKeptWhileTheyFit_andKafkaStreamsReadsTheClosings(int stores, int kept) {
         Map<String, Long> closings = Maps.toMap(names("store", stores), store -> NOW_MS);
-        var dueTimes = new SavedTimes();
+        var dueTimes = new OffsetValues();
         names("due", 64).forEach(name -> dueTimes.put(name, NOW_MS));
 
         String metadata = compact(table(200), Map.of("down0", NOW_MS), closings, dueTimes);
 
         assertThat(metadata).hasSizeLessThan(1_000);
-        SavedTimes read = read(table(200), metadata);
+        OffsetValues read = read(table(200), metadata);
         assertThat(names("due", 64))
                 .filteredOn(name -> read.get(name) == NOW_MS)
                 .hasSizeGreaterThan(20);
@@ -105,16 +105,16 @@ class TimeTableTest {
     }
 
     private static String compact(
-            TimeTable table, Map<String, Long> values, Map<String, Long> closings, SavedTimes dueTimes) {
-        var saved = new SavedTimes();
+            TimeTable table, Map<String, Long> values, Map<String, Long> closings, OffsetValues dueTimes) {
+        var saved = new OffsetValues();
         saved.put("other", 7);
         values.forEach(saved::put);
         return CommittedTime.compact(NOW_MS, closings, saved, table, dueTimes, CommittedTime.SAFE_LENGTH)
                 .encode();
     }
 
-    private static SavedTimes read(TimeTable table, String metadata) {
-        SavedTimes saved = CommittedTime.decode(metadata).saved();
+    private static OffsetValues read(TimeTable table, String metadata) {
+        OffsetValues saved = CommittedTime.decode(metadata).saved();
         table.unpack(saved);
         return saved;
     }

@@ -2,7 +2,7 @@ package io.streamwright.task.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import org.junit.jupiter.api.Test;
 
 final class RetentionTest {
@@ -12,7 +12,7 @@ final class RetentionTest {
     @Test
     void taskRestartsWithinTheRetention_recordsArePurgeableWhenItEnds() {
         retention.confirm(5);
-        var saved = new SavedTimes();
+        var saved = new OffsetValues();
         retention.save(saved);
         var successor = new Retention(100, () -> nowMs);
         successor.restore(saved);

@@ -8,7 +8,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -82,7 +82,7 @@ class SharedClockTest {
 
     @Test
     void operatorHoldsAResultBeforeItHasATime_watermarkBehindItStaysBeforeTheResult() {
-        var join = new SharedClock(clocks, "join", 1_000, Watermark.UNKNOWN, timeMs -> timeMs - 1, new SavedTimes())
+        var join = new SharedClock(clocks, "join", 1_000, Watermark.UNKNOWN, timeMs -> timeMs - 1, new OffsetValues())
                 .usedBy(Iterables.getLast(clocks.nodes()), () -> {});
         join.holdsResultsUntil(newestMs -> newestMs + 2);
 
@@ -94,7 +94,7 @@ class SharedClockTest {
 
     @Test
     void operatorHoldsTheHeldResultsOfAnother_theirDelaysAddUp() {
-        var second = new SharedClock(clocks, "second", 90, 90, timeMs -> timeMs - 7, new SavedTimes());
+        var second = new SharedClock(clocks, "second", 90, 90, timeMs -> timeMs - 7, new OffsetValues());
         second.usedBy(Iterables.getLast(clocks.nodes()), () -> {}).holdsResultsUntil(newestMs -> newestMs + 1);
 
         assertThat(second.behind(Iterables.getLast(clocks.nodes()).input()).delayMs())
@@ -102,7 +102,7 @@ class SharedClockTest {
     }
 
     private void followInput() {
-        clocks.follow(Map.of(new InputTime(queue, false, -1, new SavedTimes()), "source"), TimeSettings.of(CONFIG));
+        clocks.follow(Map.of(new InputTime(queue, false, -1, new OffsetValues()), "source"), TimeSettings.of(CONFIG));
     }
 
     private void passAt(long partitionTimeMs) {

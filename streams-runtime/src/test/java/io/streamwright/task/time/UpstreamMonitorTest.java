@@ -21,7 +21,7 @@ import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.OperatorClock;
@@ -59,7 +59,7 @@ class UpstreamMonitorTest {
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
-    private final InputTime watermark = new InputTime(queue, true, -1, new SavedTimes());
+    private final InputTime watermark = new InputTime(queue, true, -1, new OffsetValues());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
@@ -146,7 +146,7 @@ class UpstreamMonitorTest {
 
     @Test
     void writerThatHasNotBegunItsFill_holdsTimeBackWithoutUnreadInput() {
-        monitor.awaitRows((task, saved) -> task.id().subtopology() == 0 && saved.equals(new SavedTimes()));
+        monitor.awaitRows((task, saved) -> task.id().subtopology() == 0 && saved.equals(new OffsetValues()));
         commit(0, 1, 900);
         committed.put(source(1), new OffsetAndMetadata(1, CommittedTime.encode(800)));
         endOffsets.put(source(1), 1L);
@@ -184,7 +184,7 @@ class UpstreamMonitorTest {
         watermarkAfter(100);
         assertThat(watermark.watermark().idle()).as("before their commit").isFalse();
 
-        var saved = new SavedTimes();
+        var saved = new OffsetValues();
         watermark.save(saved, true);
         committed.put(SHUFFLED, new OffsetAndMetadata(0, new CommittedTime(950, Map.of(), saved).encode()));
         watermarkAfter(2 * IDLE_MS);
@@ -197,7 +197,7 @@ class UpstreamMonitorTest {
     void silentWriterWithLiveButOlderInput_holdsTimeAtThatInput() {
         commit(0, 1, 900);
         watermarkAfter(0);
-        var nothingWritten = new SavedTimes();
+        var nothingWritten = new OffsetValues();
         new WriterProgress(0, -1, -1, 300, 0).save(SHUFFLED.topic(), nothingWritten);
         committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of(), nothingWritten).encode()));
         endOffsets.put(source(1), 5L);
@@ -551,7 +551,7 @@ class UpstreamMonitorTest {
         queue.reset(0, TaskTime.UNKNOWN);
         var clocks = new OperatorClocks(subTopology);
         var time = new EventTime(reader.id(), reader.inputs(), List.of(queue), taskTime, clocks, monitor);
-        time.rewind(new SavedTimes(), () -> {
+        time.rewind(new OffsetValues(), () -> {
             operatorClock = Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
             if (holdsResults) {
                 operatorClock.holdsResultsUntil(dueMs);
@@ -575,7 +575,7 @@ class UpstreamMonitorTest {
     }
 
     private void commit(int partition, long records, long timestamp) {
-        var saved = new SavedTimes();
+        var saved = new OffsetValues();
         new WriterProgress(records, timestamp, timestamp, timestamp, 0).save(SHUFFLED.topic(), saved);
         committed.put(
                 source(partition),

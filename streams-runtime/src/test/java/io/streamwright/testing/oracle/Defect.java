@@ -26,7 +26,7 @@ import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.DrainMark;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.time.OperatorTime;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -158,7 +158,7 @@ enum Defect {
     }
 
     private static OffsetAndMetadata withOnlyItsMark(OffsetAndMetadata offset) {
-        var saved = new SavedTimes();
+        var saved = new OffsetValues();
         saved.put(OperatorTime.COUNT, 0);
         saved.put(HeldRecords.CHECKSUM, 0);
         DrainMark.in(CommittedTime.decode(offset.metadata()).saved()).ifPresent(mark -> mark.saveIn(saved));

@@ -7,7 +7,7 @@ import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.SinkDefinition;
 import java.util.EnumSet;
@@ -90,7 +90,7 @@ enum Situation {
                         app.committedOffsets().values().stream()
                                 .anyMatch(offset -> CommittedTime.decode(offset.metadata())
                                                 .saved()
-                                                .get(SavedTimes.HANDED_RECORDS, 0)
+                                                .get(OffsetValues.HANDED_RECORDS, 0)
                                         > 0));
         return Maps.filterValues(holds, Boolean::booleanValue).keySet();
     }

@@ -13,7 +13,7 @@ import io.streamwright.runtime.Violation;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.Task;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.OffsetValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +126,7 @@ final class TransactionAudit {
 
     /** Times that were packed to fit the metadata are rounded, and are left out. */
     private void checkWatermarks(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> next) {
-        SavedTimes saved = SavedTimes.union(Sets.intersection(task.inputs().keySet(), next.keySet()).stream()
+        OffsetValues saved = OffsetValues.union(Sets.intersection(task.inputs().keySet(), next.keySet()).stream()
                 .map(input -> CommittedTime.decode(next.get(input).metadata()).saved())
                 .toList());
         for (String topic : app.sinksOf(task)) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class SavedTimes {
+public final class OffsetValues {
     /** The value of a name without an entry. */
     public static final long NONE = -1;
 
@@ -69,22 +69,22 @@ public final class SavedTimes {
     }
 
     /** Adds as many of the other entries as fit into {@code maxBytes}. */
-    void addFitting(SavedTimes other, int maxBytes) {
+    void addFitting(OffsetValues other, int maxBytes) {
         Iterables.limit(other.values.entrySet(), Math.max(0, maxBytes / ENTRY_BYTES))
                 .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
     }
 
     /** Adds other entries. Of two with the same name, the greater value stays. */
-    public void merge(SavedTimes other) {
+    public void merge(OffsetValues other) {
         other.values.forEach((name, value) -> values.merge(name, value, Math::max));
     }
 
     /** Returns the merged entries, which must not be changed. */
-    public static SavedTimes union(List<SavedTimes> all) {
+    public static OffsetValues union(List<OffsetValues> all) {
         if (all.size() == 1) {
             return all.get(0);
         }
-        var merged = new SavedTimes();
+        var merged = new OffsetValues();
         all.forEach(merged::merge);
         return merged;
     }
@@ -106,8 +106,8 @@ public final class SavedTimes {
         }
     }
 
-    static SavedTimes readFrom(ByteBuffer bytes) {
-        SavedTimes saved = new SavedTimes();
+    static OffsetValues readFrom(ByteBuffer bytes) {
+        OffsetValues saved = new OffsetValues();
         for (int left = bytes.hasRemaining() ? bytes.getInt() : 0; left > 0; left--) {
             saved.values.put(bytes.getLong(), bytes.getLong());
         }
@@ -118,7 +118,9 @@ public final class SavedTimes {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SavedTimes saved && values.equals(saved.values) && Arrays.equals(packed, saved.packed);
+        return other instanceof OffsetValues saved
+                && values.equals(saved.values)
+                && Arrays.equals(packed, saved.packed);
     }
 
     @Override
