@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  *
  * @param stores the recorded stores
  */
-public record Builds(Map<String, StoreRecord> stores) {
+public record Builds(Map<String, StateDescription> stores) {
     private static final Note<Long> FILLED = Note.ofNumber("filled");
     private static final Splitter ITEMS = Splitter.on(',').omitEmptyStrings();
 
     /** Returns the next record of a store, with the id of its last fill. */
-    public StoreRecord noteIn(StoreRecord next, String store, Fill fill) {
+    public StateDescription noteIn(StateDescription next, String store, Fill fill) {
         Optional<Long> id = fill.targets().contains(store) ? Optional.of(fill.id()) : fillOf(store);
         return id.map(last -> next.noting(FILLED, last)).orElse(next);
     }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param others the entries that describe no store, by their keys
  */
-public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> others) {
+public record Deployment(Map<String, StateDescription> stores, Map<String, Entry> others) {
     public static final Deployment EMPTY = new Deployment(Map.of(), Map.of());
 
     public Deployment {
@@ -100,7 +100,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
         return others.values().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    public Deployment withStores(Map<String, StoreRecord> next) {
+    public Deployment withStores(Map<String, StateDescription> next) {
         return new Deployment(next, others);
     }
 
@@ -109,7 +109,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
     }
 
     public Deployment withGraph(OperatorGraph graph) {
-        Map<String, StoreRecord> next = new HashMap<>(Maps.filterKeys(stores, name -> !GraphPages.isPage(name)));
+        Map<String, StateDescription> next = new HashMap<>(Maps.filterKeys(stores, name -> !GraphPages.isPage(name)));
         next.putAll(GraphPages.of(graph));
         return withStores(next);
     }
@@ -169,7 +169,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> oth
     }
 
     Deployment with(List<Entry> changes) {
-        Map<String, StoreRecord> nextStores = new HashMap<>(stores);
+        Map<String, StateDescription> nextStores = new HashMap<>(stores);
         Map<String, Entry> nextOthers = new HashMap<>(others);
         for (Entry change : changes) {
             if (change instanceof Entry.Removal) {

@@ -65,15 +65,16 @@ public final class EditMarks {
                 .reduce(0L, Math::max);
     }
 
-    public static EditMarks in(Map<String, StoreRecord> records) {
-        Notes notes =
-                Optional.ofNullable(records.get(NAME)).map(StoreRecord::notes).orElse(Notes.NONE);
+    public static EditMarks in(Map<String, StateDescription> records) {
+        Notes notes = Optional.ofNullable(records.get(NAME))
+                .map(StateDescription::notes)
+                .orElse(Notes.NONE);
         return new EditMarks(Maps.toMap(
                 notes.names(), place -> notes.get(Note.ofNumbersByName(place)).orElseThrow()));
     }
 
     /** Returns the entry, with the mark that an earlier release has had the state until now. */
-    public StoreRecord afterEarlierRelease(long nowMs) {
+    public StateDescription afterEarlierRelease(long nowMs) {
         Draft draft = next(nowMs);
         draft.changed(UNKNOWN_PLACE, Change.UNNOTED);
         return draft.toRecord().orElseThrow();
@@ -81,7 +82,9 @@ public final class EditMarks {
 
     /** Returns the place of a topic, which stays the same under another application id. */
     public static String placeOf(String applicationId, String topic) {
-        return topic.startsWith(applicationId + "-") ? StoreRecord.nameOfTopic(applicationId, topic) : "input " + topic;
+        return topic.startsWith(applicationId + "-")
+                ? StateDescription.nameOfTopic(applicationId, topic)
+                : "input " + topic;
     }
 
     /** Returns the places that have been edited. */
@@ -186,12 +189,12 @@ public final class EditMarks {
         }
 
         /** Returns the entry; empty if there are no marks. */
-        public Optional<StoreRecord> toRecord() {
+        public Optional<StateDescription> toRecord() {
             Notes notes = Notes.NONE;
             for (Map.Entry<String, Map<String, Long>> place : byPlace.entrySet()) {
                 notes = notes.with(Note.ofNumbersByName(place.getKey()), place.getValue());
             }
-            return byPlace.isEmpty() ? Optional.empty() : Optional.of(StoreRecord.ofNotes(Map.of(), notes));
+            return byPlace.isEmpty() ? Optional.empty() : Optional.of(StateDescription.ofNotes(Map.of(), notes));
         }
     }
 }

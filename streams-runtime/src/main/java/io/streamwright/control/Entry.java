@@ -44,7 +44,7 @@ public sealed interface Entry {
         try {
             return switch (Keys.sectionOf(key)) {
                 case STORES ->
-                    value == null ? new Removal(key) : new Store(key, StoreRecord.fromBytes(text.getBytes(UTF_8)));
+                    value == null ? new Removal(key) : new Store(key, StateDescription.fromBytes(text.getBytes(UTF_8)));
                 case APPLICATION -> value == null ? new Removal(key) : aboutApplication(key, text);
                 case REQUESTS -> value == null && key.equals(Keys.WITNESS) ? new Removal(key) : request(key, text);
                 case HISTORY -> new Noted(key, Event.decode(text));
@@ -94,7 +94,7 @@ public sealed interface Entry {
     }
 
     /** Describes a store, an internal topic that no store accounts for, forwarded edits, or the {@link RecordedFill}. */
-    record Store(String key, StoreRecord description) implements Entry {
+    record Store(String key, StateDescription description) implements Entry {
 
         @Override
         public String value() {

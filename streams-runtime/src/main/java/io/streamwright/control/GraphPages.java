@@ -49,18 +49,18 @@ final class GraphPages {
         return name.startsWith(PREFIX);
     }
 
-    static Map<String, StoreRecord> of(OperatorGraph graph) {
+    static Map<String, StateDescription> of(OperatorGraph graph) {
         String text = toText(graph);
         Notes common = Notes.NONE.with(FORMAT, CURRENT_FORMAT).with(FINGERPRINT, fingerprintOf(text));
-        Map<String, StoreRecord> pages = new HashMap<>();
+        Map<String, StateDescription> pages = new HashMap<>();
         for (String part : Splitter.fixedLength(PAGE_CHARS).split(text)) {
-            pages.put(PREFIX + pages.size(), StoreRecord.ofNotes(Map.of(), common.with(TEXT, part)));
+            pages.put(PREFIX + pages.size(), StateDescription.ofNotes(Map.of(), common.with(TEXT, part)));
         }
         return pages;
     }
 
     /** Returns the graph; empty if there is none, if it has a later format, or if two starts have mixed their pages. */
-    static Optional<OperatorGraph> read(Map<String, StoreRecord> records) {
+    static Optional<OperatorGraph> read(Map<String, StateDescription> records) {
         var text = new StringBuilder();
         for (int number = 0; records.containsKey(PREFIX + number); number++) {
             Notes page = records.get(PREFIX + number).notes();

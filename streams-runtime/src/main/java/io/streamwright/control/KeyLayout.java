@@ -22,7 +22,7 @@ public record KeyLayout(String type, int windowBytes, int partitions, Set<String
         placedBy = ImmutableSortedSet.copyOf(placedBy);
     }
 
-    public static KeyLayout of(StoreRecord store) {
+    public static KeyLayout of(StateDescription store) {
         Optional<Partitioning> rows = store.partitioning();
         Set<String> topics =
                 rows.map(Partitioning::keyedBy).orElse(store.inputs().keySet());

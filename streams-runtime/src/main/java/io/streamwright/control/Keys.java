@@ -1,6 +1,6 @@
 package io.streamwright.control;
 
-/** The keys of the deployment topic. Any other key is the name of a {@link StoreRecord}. */
+/** The keys of the deployment topic. Any other key is the name of a {@link StateDescription}. */
 final class Keys {
     static final String TOPICS = "application topics";
     static final String MARK = "application mark";

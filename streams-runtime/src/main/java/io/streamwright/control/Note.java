@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The name and the type of a note in a {@link StoreRecord}. Only this class knows the text of a value: items have commas between them, and
+ * The name and the type of a note in a {@link StateDescription}. Only this class knows the text of a value: items have commas between them, and
  * the parts of an item have colons. Immutable.
  */
 public final class Note<T> {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a {@link StoreRecord}'s {@linkplain Note notes}, as its lines that begin with {@code note.}. Those of later releases are kept. Immutable. */
+/** The values of a {@link StateDescription}'s {@linkplain Note notes}, as its lines that begin with {@code note.}. Those of later releases are kept. Immutable. */
 public final class Notes {
     public static final Notes NONE = new Notes(Map.of());
 

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The part of a {@link StoreRecord} with which a tool can move a store to other partitions, without the topology.
+ * The part of a {@link StateDescription} with which a tool can move a store to other partitions, without the topology.
  *
  * @param sizedBy for each input of its tasks, the source topics and explicitly sized topics whose highest partition count it has
  * @param keyedBy the inputs whose records reach the store
@@ -72,7 +72,7 @@ public record Partitioning(
      * Returns how many bytes at the end of an input's keys are windows that the partitioner has not seen; 0 if its keys reach no store.
      * Earlier releases have recorded only the keys of the stores. The shortest of those count, since later stores may add windows.
      */
-    public static int windowBytesOf(String input, Collection<StoreRecord> stores) {
+    public static int windowBytesOf(String input, Collection<StateDescription> stores) {
         return stores.stream()
                 .filter(store -> !store.isOrphaned())
                 .flatMap(store -> store.partitioning().stream())
@@ -136,7 +136,7 @@ public record Partitioning(
                 sizes.build(),
                 keyedBy.stream().map(newName).collect(Collectors.toSet()),
                 windowBytes,
-                StoreRecord.withNewNames(windowedInputs, newName),
+                StateDescription.withNewNames(windowedInputs, newName),
                 subscribers,
                 laterStores,
                 retentionMs,

@@ -45,11 +45,11 @@ public record RecordedFill(
         this(fill, topology, inputs, toolOffsets, Set.of(), Set.of());
     }
 
-    public static Optional<RecordedFill> in(Map<String, StoreRecord> records) {
+    public static Optional<RecordedFill> in(Map<String, StateDescription> records) {
         return Optional.ofNullable(records.get(NAME)).flatMap(RecordedFill::of);
     }
 
-    private static Optional<RecordedFill> of(StoreRecord entry) {
+    private static Optional<RecordedFill> of(StateDescription entry) {
         Notes notes = entry.notes();
         return notes.get(ID)
                 .map(id -> new RecordedFill(
@@ -91,8 +91,8 @@ public record RecordedFill(
         return Sets.union(fill.quiet(), racing);
     }
 
-    StoreRecord toRecord() {
-        StoreRecord entry = StoreRecord.ofNotes(
+    StateDescription toRecord() {
+        StateDescription entry = StateDescription.ofNotes(
                 inputs,
                 Notes.NONE
                         .with(ID, fill.id())
@@ -102,7 +102,7 @@ public record RecordedFill(
                         .with(OUTDATED_BELOW, fill.outdatedBelow())
                         .with(TOPOLOGY, topology)
                         .with(TOOL_OFFSETS, toolOffsets));
-        StoreRecord withEarlier = earlier.isEmpty() ? entry : entry.noting(EARLIER, earlier);
+        StateDescription withEarlier = earlier.isEmpty() ? entry : entry.noting(EARLIER, earlier);
         return racing.isEmpty() ? withEarlier : withEarlier.noting(RACING, racing);
     }
 }

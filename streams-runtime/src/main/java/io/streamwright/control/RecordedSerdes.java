@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a {@link StoreRecord} that describes the store's serdes.
+ * The part of a {@link StateDescription} that describes the store's serdes.
  *
  * @param types the names of Kafka's serdes, such as {@code Long}, by {@link #keyField} and {@link #valueField}. Other serdes are left out
  * @param encodings a mark of each encoding of strings other than UTF-8, by the same fields

@@ -100,11 +100,11 @@ public record RecordedTopics(
     }
 
     /** Returns the topics that the descriptions of stores mention. */
-    public static RecordedTopics derivedFrom(Collection<StoreRecord> stores) {
+    public static RecordedTopics derivedFrom(Collection<StateDescription> stores) {
         Set<String> internal = new HashSet<>();
         Set<String> inputs = new HashSet<>();
         Set<String> outputs = new HashSet<>();
-        for (StoreRecord store : stores) {
+        for (StateDescription store : stores) {
             if (store.hasOwnChangelog()) {
                 internal.add(store.topic());
             }

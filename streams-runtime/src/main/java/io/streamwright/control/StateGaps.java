@@ -18,18 +18,19 @@ public record StateGaps(Set<String> stores, Set<String> abandoned) {
     private static final Note<Set<String>> STORES = Note.ofSet("stores");
     private static final Note<Set<String>> ABANDONED = Note.ofSet("abandoned");
 
-    public static StateGaps in(Map<String, StoreRecord> records) {
-        Notes notes =
-                Optional.ofNullable(records.get(NAME)).map(StoreRecord::notes).orElse(Notes.NONE);
+    public static StateGaps in(Map<String, StateDescription> records) {
+        Notes notes = Optional.ofNullable(records.get(NAME))
+                .map(StateDescription::notes)
+                .orElse(Notes.NONE);
         return new StateGaps(
                 notes.get(STORES).orElse(Set.of()), notes.get(ABANDONED).orElse(Set.of()));
     }
 
-    public void addTo(Map<String, StoreRecord> records) {
+    public void addTo(Map<String, StateDescription> records) {
         if (!all().isEmpty()) {
             records.put(
                     NAME,
-                    StoreRecord.ofNotes(
+                    StateDescription.ofNotes(
                             Map.of(), Notes.NONE.with(STORES, stores).with(ABANDONED, abandoned)));
         }
     }

@@ -10,7 +10,7 @@ import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.EditMarks.Verdict;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
@@ -31,7 +31,7 @@ final class LaterChanges {
     private final boolean isOfEarlierRelease;
 
     LaterChanges(String applicationId, History history, ReplayPlacement placement) {
-        Map<String, StoreRecord> stores = history.image().deployment().stores();
+        Map<String, StateDescription> stores = history.image().deployment().stores();
         this.history = history;
         this.placement = placement;
         this.applicationId = applicationId;

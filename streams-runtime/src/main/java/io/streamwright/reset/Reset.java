@@ -30,7 +30,7 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -187,9 +187,9 @@ final class Reset {
     private Deployment recordWithout(Set<String> topics) {
         Deployment before = inventory.deployment();
         long nowMs = Clock.system().nowMs();
-        Map<String, StoreRecord> staying =
+        Map<String, StateDescription> staying =
                 new HashMap<>(Maps.filterValues(before.stores(), store -> !topics.contains(store.topic())));
-        topics.forEach(topic -> staying.remove(StoreRecord.nameOfTopic(application.id(), topic)));
+        topics.forEach(topic -> staying.remove(StateDescription.nameOfTopic(application.id(), topic)));
         if (application.readImage().role() == DeploymentImage.Role.SHADOW) {
             staying.remove(EditMarks.NAME); // a switch would take them for proof that the edits are still there
         }

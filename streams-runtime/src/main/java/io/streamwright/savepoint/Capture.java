@@ -13,7 +13,7 @@ import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.GroupReading;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
@@ -84,7 +84,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         StoppedApplication application = inventory.application();
         String id = application.id();
         OwnTopics own = inventory.own();
-        Map<String, StoreRecord> deployment = inventory.deployment().stores();
+        Map<String, StateDescription> deployment = inventory.deployment().stores();
         Map<String, Role> roles = new TreeMap<>();
         inventory.inputs().forEach(input -> roles.put(input, Role.INPUT));
         deployment.values().stream()
@@ -106,7 +106,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     /** Completes the files of a copy that has reached a cut. */
     Manifest finish(Cut cut, TopicCopy copy, boolean withRows) {
         String id = inventory.application().id();
-        Map<String, StoreRecord> deployment = inventory.deployment().stores();
+        Map<String, StateDescription> deployment = inventory.deployment().stores();
         // The older records of a key are a versioned store's history, and a store that is not described may be one.
         Set<String> compacted = Maps.filterEntries(
                         deployment,
@@ -114,8 +114,8 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                                 && RecordedKinds.of(store.getKey(), store.getValue(), List.of()) != RowKind.VERSIONS)
                 .values()
                 .stream()
-                .filter(StoreRecord::hasOwnChangelog)
-                .map(StoreRecord::topic)
+                .filter(StateDescription::hasOwnChangelog)
+                .map(StateDescription::topic)
                 .collect(Collectors.toSet());
         List<SavedTopic> topics = new ArrayList<>();
         roles().forEach((topic, role) -> topics.add(
@@ -169,7 +169,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         return saved;
     }
 
-    private List<String> omissions(OwnTopics own, Map<String, StoreRecord> deployment) {
+    private List<String> omissions(OwnTopics own, Map<String, StateDescription> deployment) {
         List<String> omissions = new ArrayList<>();
         Maps.filterValues(deployment, store -> store.isStore() && !store.hasOwnChangelog())
                 .forEach((name, store) -> omissions.add("store " + name + " is not in the savepoint: "

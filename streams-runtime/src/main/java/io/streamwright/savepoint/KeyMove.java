@@ -8,7 +8,7 @@ import com.google.common.hash.Hashing;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionKeys;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
@@ -105,7 +105,7 @@ final class KeyMove<K, R> {
         return image.kind() == RowKind.SUBSCRIPTIONS && image.selected().equals(HeldData.LEFT);
     }
 
-    private StoreRecord leftTable() {
+    private StateDescription leftTable() {
         return Optional.ofNullable(image.manifest().deployment().get(rows.subscribers()))
                 .orElseThrow(() -> refusal("its left table has no changelog"));
     }
@@ -178,7 +178,7 @@ final class KeyMove<K, R> {
     }
 
     private void windows(ObjIntConsumer<LogRecord> out) {
-        StoreRecord store = image.description();
+        StateDescription store = image.description();
         var staying = new RowPlacement(
                 image.name(), rows, new Growth(partitions(), partitions()), key -> key, KeyPartitioner::partition);
         WindowMove windows = new WindowMove(

@@ -15,7 +15,7 @@ import io.streamwright.bytes.FieldBytes;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.store.RowEdits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ import org.apache.kafka.common.Uuid;
 record Manifest(
         String applicationId,
         long createdMs,
-        Map<String, StoreRecord> deployment,
+        Map<String, StateDescription> deployment,
         List<SavedTopic> topics,
         List<String> omissions,
         RecordedTopics recorded,
@@ -87,13 +87,13 @@ record Manifest(
 
     /** Returns the changelogs of the described stores, by the names of those. */
     SortedMap<String, SavedTopic> changelogs() {
-        return changelogsOf(StoreRecord::isStore);
+        return changelogsOf(StateDescription::isStore);
     }
 
     /** Returns the changelogs with forwarded edits, by the names of the edited stores. */
     SortedMap<String, SavedTopic> edits() {
         SortedMap<String, SavedTopic> edits = new TreeMap<>();
-        changelogsOf(StoreRecord::holdsEdits)
+        changelogsOf(StateDescription::holdsEdits)
                 .forEach((name, topic) -> edits.put(RowEdits.editedBy(name).orElseThrow(), topic));
         return edits;
     }
@@ -102,7 +102,7 @@ record Manifest(
         return topic.name().equals(new ReplayTopic(applicationId).name());
     }
 
-    private SortedMap<String, SavedTopic> changelogsOf(Predicate<StoreRecord> isWanted) {
+    private SortedMap<String, SavedTopic> changelogsOf(Predicate<StateDescription> isWanted) {
         Map<String, SavedTopic> byName = Maps.uniqueIndex(topics(SavedTopic.Role.CHANGELOG), SavedTopic::name);
         SortedMap<String, SavedTopic> changelogs = new TreeMap<>();
         deployment.forEach((name, store) -> {
@@ -126,8 +126,8 @@ record Manifest(
                 sourceRows);
     }
 
-    Manifest with(String name, StoreRecord store) {
-        Map<String, StoreRecord> all = new HashMap<>(deployment);
+    Manifest with(String name, StateDescription store) {
+        Map<String, StateDescription> all = new HashMap<>(deployment);
         all.put(name, store);
         return new Manifest(applicationId, createdMs, all, topics, omissions, recorded, sourceRows);
     }
@@ -228,8 +228,8 @@ record Manifest(
             }
             String applicationId = readText(in);
             long createdMs = in.getLong();
-            Map<String, StoreRecord> stores = new Deployment(
-                            Maps.transformValues(readMap(in), text -> StoreRecord.fromBytes(text.getBytes(UTF_8))),
+            Map<String, StateDescription> stores = new Deployment(
+                            Maps.transformValues(readMap(in), text -> StateDescription.fromBytes(text.getBytes(UTF_8))),
                             Map.of())
                     .stores();
             return new Manifest(

@@ -3,7 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Sets;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,12 +65,12 @@ record RecordsUnderway(StoreImage target) {
     }
 
     /** A store that feeds another passes its inputs on to it. Empty sets are unknown. */
-    private static boolean mayComeFrom(StoreRecord store, Set<String> origins) {
+    private static boolean mayComeFrom(StateDescription store, Set<String> origins) {
         Set<String> own = InputReaders.notedIn(store).keySet();
         return own.isEmpty() || origins.isEmpty() || !Collections.disjoint(own, origins);
     }
 
-    private static Set<String> inputsOf(StoreRecord store) {
+    private static Set<String> inputsOf(StateDescription store) {
         return store.partitioning()
                 .map(Partitioning::keyedBy)
                 .orElse(store.inputs().keySet());

@@ -11,7 +11,7 @@ import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -67,7 +67,7 @@ final class Redistribution {
     }
 
     Manifest run(Consumer<String> progress) {
-        Map<String, StoreRecord> deployment = new HashMap<>(manifest.deployment());
+        Map<String, StateDescription> deployment = new HashMap<>(manifest.deployment());
         Map<String, SavedTopic> moved = new HashMap<>();
         growth.used.forEach((name, store) -> {
             SavedTopic saved = topics.get(store.topic());
@@ -127,7 +127,7 @@ final class Redistribution {
                 topic -> isByHash && !(hasOtherKeys && (placement.isInTransit() || RecordedKinds.hasResponses(topic))));
     }
 
-    private SavedTopic move(String name, StoreRecord store, SavedTopic changelog, Path from) {
+    private SavedTopic move(String name, StateDescription store, SavedTopic changelog, Path from) {
         RowPlacement placement = checked(name, placementOf(name));
         List<RecordFile.Writer> targets = Stream.generate(draft::newFile)
                 .limit(growth.ofTasks(store).after())
@@ -255,7 +255,7 @@ final class Redistribution {
     }
 
     private RowPlacement placementOf(String name) {
-        StoreRecord store = growth.used.get(name);
+        StateDescription store = growth.used.get(name);
         if (store == null) {
             throw new SavepointException("a foreign-key join refers to the rows of store " + name
                     + ", which has no changelog. Enable its logging");
@@ -263,7 +263,7 @@ final class Redistribution {
         return RowPlacement.of(TopicGrowth.storeName(name), store.partitioning().orElseThrow(), growth, rescaling);
     }
 
-    private void moveWindows(StoreRecord store, RowMove rows) {
+    private void moveWindows(StateDescription store, RowMove rows) {
         var windows = new WindowMove(
                 rows.placement(),
                 rows.files(),

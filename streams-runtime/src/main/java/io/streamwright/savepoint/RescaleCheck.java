@@ -7,7 +7,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -54,7 +54,7 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
         return check.warnings();
     }
 
-    private void checkStore(String name, StoreRecord store, Preflight check) {
+    private void checkStore(String name, StateDescription store, Preflight check) {
         Partitioning rows = store.partitioning().orElseThrow();
         RowPlacement placement = RowPlacement.of(name, rows, growth, rescaling);
         Growth keys = placement.keys();

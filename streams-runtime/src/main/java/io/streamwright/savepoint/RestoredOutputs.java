@@ -14,7 +14,7 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
 import io.streamwright.control.RepairMark;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
 import io.streamwright.control.TableOutput.Obstacle;
 import io.streamwright.log.LogErrors;
@@ -55,8 +55,8 @@ final class RestoredOutputs implements AutoCloseable {
     private final RestorePlan plan;
     private final StoppedApplication target;
     private final Deployment before;
-    private final Map<String, StoreRecord> formerStores;
-    private final Map<String, StoreRecord> savedStores;
+    private final Map<String, StateDescription> formerStores;
+    private final Map<String, StateDescription> savedStores;
     private final TopicPartition notes;
     private final List<Correction> recorded = new ArrayList<>();
     private final List<Unwritten> unwritten = new ArrayList<>();
@@ -143,8 +143,8 @@ final class RestoredOutputs implements AutoCloseable {
     }
 
     private void compare(String name) {
-        StoreRecord former = formerStores.get(name);
-        StoreRecord saved =
+        StateDescription former = formerStores.get(name);
+        StateDescription saved =
                 savedStores.containsKey(name) ? savedStores.get(name).copied(plan::newName) : former;
         KeyLayout layout = KeyLayout.of(Objects.requireNonNull(saved));
         KeyLayout formerLayout = former == null ? layout : KeyLayout.of(former);

@@ -13,7 +13,7 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.TopicTrial;
 import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
@@ -194,7 +194,7 @@ final class RestoredTopics {
         }
     }
 
-    private Optional<Map.Entry<String, StoreRecord>> storeOf(SavedTopic changelog) {
+    private Optional<Map.Entry<String, StateDescription>> storeOf(SavedTopic changelog) {
         return manifest.deployment().entrySet().stream()
                 .filter(store -> store.getValue().topic().equals(changelog.name()))
                 .findAny();

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.InternalTopicSettings;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.store.RowEdits;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.utils.Bytes;
 record SavedEdits(StoreImage image) {
     /** Returns whether the rows can be those of a table. Only its task knows whether they are. */
     boolean canForward() {
-        StoreRecord store = image.description();
+        StateDescription store = image.description();
         return image.manifest().changelogs().containsKey(image.name())
                 && !store.isOrphaned()
                 && (image.kind() == RowKind.TABLE
@@ -179,7 +179,7 @@ record SavedEdits(StoreImage image) {
         Map<String, String> settings =
                 new HashMap<>(new InternalTopicSettings(manifest.recorded().common()).compacted());
         settings.putAll(Maps.filterKeys(rows.config(), name -> name.contains("message.")));
-        return manifest.with(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog))
+        return manifest.with(RowEdits.storeOf(store), StateDescription.ofEdits(changelog))
                 .with(new SavedTopic(
                         changelog,
                         Role.CHANGELOG,
@@ -190,9 +190,9 @@ record SavedEdits(StoreImage image) {
 
     /** Removes the stores of edits that are empty or orphaned, so that a restore needs no topic for them. */
     static Manifest withoutFinished(Manifest manifest, DraftDirectory draft) {
-        Map<String, StoreRecord> deployment = new HashMap<>(manifest.deployment());
+        Map<String, StateDescription> deployment = new HashMap<>(manifest.deployment());
         Map<String, SavedTopic> topics = new HashMap<>(Maps.uniqueIndex(manifest.topics(), SavedTopic::name));
-        Maps.filterValues(manifest.deployment(), StoreRecord::holdsEdits).forEach((name, store) -> {
+        Maps.filterValues(manifest.deployment(), StateDescription::holdsEdits).forEach((name, store) -> {
             SavedTopic topic = topics.get(store.topic());
             if (topic == null || topic.records() == 0 || store.isOrphaned()) {
                 deployment.remove(name);

@@ -11,7 +11,7 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.EditMarks;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
@@ -123,7 +123,7 @@ public final class SavepointEdit implements AutoCloseable {
                             () -> SavedTopic.Partition.of(draft.newFile().finish()))
                     .limit(partitions)
                     .toList();
-            return manifest.with(name, StoreRecord.ofNewStore(changelog))
+            return manifest.with(name, StateDescription.ofNewStore(changelog))
                     .with(new SavedTopic(
                             changelog,
                             Role.CHANGELOG,
@@ -489,7 +489,7 @@ public final class SavepointEdit implements AutoCloseable {
                 manifest,
                 topic.name(),
                 HeldData.WHOLE,
-                StoreRecord.ofNewStore(topic.name()),
+                StateDescription.ofNewStore(topic.name()),
                 topic,
                 new RowFormat(kind),
                 false);

@@ -11,7 +11,7 @@ import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
@@ -147,7 +147,7 @@ final class ShadowRestore {
         Set<String> ofTables = new TreeSet<>(Sets.intersection(
                 manifest.recorded().globals(), manifest.recorded().outputs()));
         manifest.deployment().values().stream()
-                .map(StoreRecord::topic)
+                .map(StateDescription::topic)
                 .filter(copies::containsKey)
                 .forEach(ofTables::add);
         ofTables.removeIf(names::isCopy);
@@ -189,7 +189,7 @@ final class ShadowRestore {
                                         output.offsets().get(number)))));
         String historyId = manifest.deployment().values().stream()
                 .filter(store -> store.isStore() && !store.isOrphaned())
-                .map(StoreRecord::writtenTo)
+                .map(StateDescription::writtenTo)
                 .filter(id -> !id.isEmpty() && SubstituteId.isLasting(Uuid.fromString(id)))
                 .findFirst()
                 .orElse("");

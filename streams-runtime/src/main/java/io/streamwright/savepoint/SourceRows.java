@@ -10,7 +10,7 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.KeyIndex;
 import io.streamwright.change.input.RetainedInput;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.RowEdits;
@@ -67,7 +67,7 @@ final class SourceRows {
     }
 
     /** Returns the stores that are loaded from an input. */
-    static Map<String, StoreRecord> storesIn(Manifest manifest) {
+    static Map<String, StateDescription> storesIn(Manifest manifest) {
         return Maps.filterValues(
                 manifest.deployment(),
                 store ->
@@ -85,7 +85,7 @@ final class SourceRows {
         List<String> doubts = new ArrayList<>();
         for (SavedTopic topic : manifest.topics(SavedTopic.Role.INPUT)) {
             for (String name : readers.storesOn(topic.name(), InputUse.ROWS)) {
-                StoreRecord store = requireNonNull(manifest.deployment().get(name));
+                StateDescription store = requireNonNull(manifest.deployment().get(name));
                 if (!store.topic().equals(topic.name()) || RecordedKinds.of(name, store, List.of()) != RowKind.TABLE) {
                     continue;
                 }

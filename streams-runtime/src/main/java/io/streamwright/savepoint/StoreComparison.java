@@ -3,7 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.KeyDifference.Side;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Compares the stores that a restore replaces with those of its savepoint. A store that is missing or orphaned has no rows. */
 record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scratch) {
-    static Map<String, StoreRecord> inUse(Map<String, StoreRecord> records) {
+    static Map<String, StateDescription> inUse(Map<String, StateDescription> records) {
         return Maps.filterValues(records, store -> store.isStore() && !store.isOrphaned());
     }
 
@@ -32,9 +32,9 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
      */
     RecordFile differences(String name, List<Integer> partitions) {
         boolean isWhole = plan.inventory.mark().isEmpty();
-        StoreRecord former =
+        StateDescription former =
                 isWhole ? inUse(plan.inventory.deployment().stores()).get(name) : null;
-        StoreRecord saved = inUse(savepoint.manifest.deployment()).get(name);
+        StateDescription saved = inUse(savepoint.manifest.deployment()).get(name);
         Optional<SavedTopic> changelog = Optional.ofNullable(saved)
                 .map(any -> savepoint.manifest.changelogs().get(name));
         boolean hasSameTopic = former != null && saved != null && former.topic().equals(saved.topic());
@@ -98,7 +98,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
      * Returns whether records from before an input grew may have left some noted keys in other partitions than their later records. The task
      * that has lost such a row would delete the valid one from the outputs. Keys of another partitioner count as misplaced.
      */
-    boolean hasMisplacedKeys(StoreRecord store, Map<Integer, RecordFile> notes) {
+    boolean hasMisplacedKeys(StateDescription store, Map<Integer, RecordFile> notes) {
         Optional<Partitioning> rows = store.partitioning();
         if (Collections.disjoint(
                 rows.map(Partitioning::keyedBy).orElse(store.inputs().keySet()),

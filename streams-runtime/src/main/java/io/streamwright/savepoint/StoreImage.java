@@ -6,7 +6,7 @@ import com.google.common.collect.Lists;
 import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Causes;
 import io.streamwright.rows.HeldValue;
@@ -52,7 +52,7 @@ record StoreImage(
         Manifest manifest,
         String name,
         String selected,
-        StoreRecord description,
+        StateDescription description,
         SavedTopic topic,
         RowFormat format,
         boolean hasKnownValues) {
@@ -73,8 +73,8 @@ record StoreImage(
                 .forEach(file -> file.forFirst(ROWS_TO_TELL_THE_KIND - (long) first.size(), directory, first::add));
         boolean isStore = topic.role() == Role.CHANGELOG;
         first.removeIf(row -> (isStore && row.key() == null) || row.value() == null);
-        StoreRecord description = manifest.deployment()
-                .getOrDefault(recordedName(manifest, name, topic), StoreRecord.ofUnrecordedTopic());
+        StateDescription description = manifest.deployment()
+                .getOrDefault(recordedName(manifest, name, topic), StateDescription.ofUnrecordedTopic());
         Optional<RowKind> kind = isStore
                 ? Optional.of(RecordedKinds.of(name, description, first))
                 : RecordedKinds.ofTopic(name, description, first);
@@ -101,7 +101,7 @@ record StoreImage(
     }
 
     private static String recordedName(Manifest manifest, String name, SavedTopic topic) {
-        return topic.role() == Role.CHANGELOG ? name : StoreRecord.nameOfTopic(manifest.applicationId(), name);
+        return topic.role() == Role.CHANGELOG ? name : StateDescription.nameOfTopic(manifest.applicationId(), name);
     }
 
     RowKind kind() {
@@ -281,8 +281,8 @@ record StoreImage(
                                 input,
                                 manifest.deployment()
                                         .getOrDefault(
-                                                StoreRecord.nameOfTopic(manifest.applicationId(), input),
-                                                StoreRecord.ofUnrecordedTopic()),
+                                                StateDescription.nameOfTopic(manifest.applicationId(), input),
+                                                StateDescription.ofUnrecordedTopic()),
                                 List.of())
                         .orElseThrow()
                 : RowKind.RECORDS;

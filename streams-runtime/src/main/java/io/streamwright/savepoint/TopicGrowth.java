@@ -6,7 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /** Derives how each topic of an application grows, as its topology will at the next start. Immutable. */
 final class TopicGrowth {
     /** The stores and internal topics in use, by their names in the deployment record. Forwarded edits follow their stores. */
-    final Map<String, StoreRecord> used;
+    final Map<String, StateDescription> used;
 
     /** The counts that the state is partitioned by. An input may have grown since. */
     private final Map<String, Integer> before = new HashMap<>();
@@ -61,7 +61,7 @@ final class TopicGrowth {
         (rescaling.topics.isEmpty() ? inputs : rescaling.topics).forEach(topic -> grow(topic, rescaling.partitions));
         sizedBy.asMap().forEach(this::follow);
         used.values().stream()
-                .filter(StoreRecord::hasOwnChangelog)
+                .filter(StateDescription::hasOwnChangelog)
                 .forEach(store -> after.put(store.topic(), ofTasks(store).after()));
     }
 
@@ -101,7 +101,7 @@ final class TopicGrowth {
     }
 
     /** Returns the growth of the tasks that have a store. */
-    Growth ofTasks(StoreRecord store) {
+    Growth ofTasks(StateDescription store) {
         return ofLargest(store.partitioning().orElseThrow().sizedBy().keySet());
     }
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.math.LongMath;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.KeyForm;
@@ -84,7 +84,7 @@ final class WindowMove {
     }
 
     /** Returns whether two partitions agree on whether the final result of a window has been emitted. */
-    boolean isEmittedAlike(LogRecord window, StoreRecord store, int former, int next) {
+    boolean isEmittedAlike(LogRecord window, StateDescription store, int former, int next) {
         long one = emitted(former).get(FormerProgress.CLOSED);
         long other = emitted(next).get(FormerProgress.CLOSED);
         long timeMs = form.timeOf(requireNonNull(window.key()));

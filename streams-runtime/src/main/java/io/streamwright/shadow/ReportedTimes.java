@@ -7,7 +7,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.time.OperatorTime;
@@ -34,7 +34,7 @@ final class ReportedTimes {
     /** The declared names of all outputs. */
     final Set<String> outputs;
 
-    private final Map<String, StoreRecord> stores;
+    private final Map<String, StateDescription> stores;
     private final ShadowTopics names;
     private final SetMultimap<TopicPartition, String> reported = HashMultimap.create();
 
@@ -90,7 +90,7 @@ final class ReportedTimes {
         SetMultimap<List<Object>, String> byKind = HashMultimap.create();
         for (String name : Sets.difference(times.rowKeySet(), except)) {
             OperatorTime any = times.row(name).values().iterator().next();
-            StoreRecord store = Objects.requireNonNull(stores.get(name));
+            StateDescription store = Objects.requireNonNull(stores.get(name));
             byKind.put(
                     List.of(
                             any.depth(),

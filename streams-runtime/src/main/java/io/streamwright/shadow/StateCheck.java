@@ -16,8 +16,8 @@ import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.StateGaps;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.LossMark;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Collections;
@@ -145,7 +145,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
 
     private InputReaders readers() {
         List<String> changelogs = own.stores().values().stream()
-                .map(StoreRecord::topic)
+                .map(StateDescription::topic)
                 .filter(topic -> topic.endsWith("-changelog"))
                 .toList();
         return InputReaders.in(own.stores(), Map.of())

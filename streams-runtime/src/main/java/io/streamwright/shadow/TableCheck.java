@@ -7,7 +7,7 @@ import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
@@ -239,7 +239,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                 .filter(store -> store.isOfWindowedAggregation()
                         && !store.isOrphaned()
                         && store.outputs().contains(output))
-                .map(StoreRecord::shape)
+                .map(StateDescription::shape)
                 .collect(Collectors.toSet());
         return Optional.of(described(side, output))
                 .filter(tables -> !tables.isEmpty())

@@ -95,7 +95,7 @@ final class DeploymentImageTest {
 
     @Test
     void descriptionIsDamagedOrHasNoKey_isIgnoredAndNeverRemoved() {
-        StoreRecord store = StoreRecord.ofNewStore("app-s-changelog");
+        StateDescription store = StateDescription.ofNewStore("app-s-changelog");
         add(new Entry.Store("s", store));
         add("s", "junk");
         add("other", "junk");

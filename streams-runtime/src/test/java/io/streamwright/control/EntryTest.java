@@ -62,7 +62,7 @@ final class EntryTest {
                 Set.of("later"),
                 9,
                 true);
-        var store = new StoreRecord(
+        var store = new StateDescription(
                 "key-value store",
                 "app-s-changelog",
                 "A",

@@ -35,7 +35,7 @@ final class GraphPagesTest {
                 .toStream(Named.as("updates"))
                 .to("out", Produced.with(Serdes.ByteArray(), Serdes.ByteArray()).withName("write"));
 
-        StoreRecord page = Iterables.getOnlyElement(
+        StateDescription page = Iterables.getOnlyElement(
                 GraphPages.of(OperatorGraph.of(builder.build().blueprint(), CONFIG))
                         .values());
 
@@ -75,7 +75,7 @@ final class GraphPagesTest {
 
     @Test
     void pagesAreOfTwoGraphs_graphIsUnknown() {
-        Map<String, StoreRecord> pages = new HashMap<>(GraphPages.of(chain(2_000, "a")));
+        Map<String, StateDescription> pages = new HashMap<>(GraphPages.of(chain(2_000, "a")));
         pages.put("application graph 1", GraphPages.of(chain(2_000, "b")).get("application graph 1"));
 
         assertThat(GraphPages.read(pages)).isEmpty();
@@ -83,7 +83,7 @@ final class GraphPagesTest {
 
     @Test
     void formatIsLater_graphIsUnknown() {
-        Map<String, StoreRecord> pages = Maps.transformValues(
+        Map<String, StateDescription> pages = Maps.transformValues(
                 GraphPages.of(chain(1, "a")), page -> page.noting(Note.ofNumber("graph.format"), 2L));
 
         assertThat(GraphPages.read(pages)).isEmpty();

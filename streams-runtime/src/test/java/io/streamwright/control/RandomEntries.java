@@ -111,7 +111,7 @@ final class RandomEntries {
                 names());
     }
 
-    private StoreRecord store() {
+    private StateDescription store() {
         var serdes = new RecordedSerdes(
                 Map.of("key.type", name()),
                 Map.of("key.type", name()),
@@ -119,7 +119,7 @@ final class RandomEntries {
                 Map.of("key.window.bytes", count()),
                 flag(),
                 maybe(this::names));
-        return new StoreRecord(
+        return new StateDescription(
                 "window store (size " + number() + " ms)",
                 name(),
                 topicId(),

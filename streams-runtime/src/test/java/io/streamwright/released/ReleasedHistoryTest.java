@@ -11,7 +11,7 @@ import io.streamwright.change.command.History;
 import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
@@ -141,7 +141,7 @@ class ReleasedHistoryTest {
         reset();
         // A start removes every entry that it can read as the description of an unused store.
         assertThat(entries())
-                .allSatisfy(entry -> assertThatThrownBy(() -> StoreRecord.fromBytes(entry.getBytes(UTF_8)))
+                .allSatisfy(entry -> assertThatThrownBy(() -> StateDescription.fromBytes(entry.getBytes(UTF_8)))
                         .isInstanceOf(IllegalArgumentException.class));
         write(DeploymentTopic.partitionOf(ID), "application history witness", null);
 

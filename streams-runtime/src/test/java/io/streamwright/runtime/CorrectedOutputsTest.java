@@ -15,7 +15,7 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
@@ -718,7 +718,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         return backup;
     }
 
-    private void forgetOutputs(UnaryOperator<StoreRecord> description) {
+    private void forgetOutputs(UnaryOperator<StateDescription> description) {
         try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
             new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
                     .updateIfNeeded(recorded -> new Deployment(

@@ -10,7 +10,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.control.Notes;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.dsl.operator.AggregateTable;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.errors.IncompatibleDeploymentException;
@@ -504,7 +504,7 @@ final class RebuildTest extends VersionsFixture {
             }
         };
         run(version.apply("seller buyer"));
-        rewriteRecords(store -> StoreRecord.fromBytes(
+        rewriteRecords(store -> StateDescription.fromBytes(
                 new String(store.toBytes(), UTF_8).replaceAll("\nnote\\..*", "").getBytes(UTF_8)));
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
@@ -512,8 +512,8 @@ final class RebuildTest extends VersionsFixture {
     }
 
     /** Returns a record as release 0.0.2 wrote it. */
-    private static StoreRecord withOnlyTopics(StoreRecord store) {
-        return new StoreRecord(
+    private static StateDescription withOnlyTopics(StateDescription store) {
+        return new StateDescription(
                 store.shape(),
                 store.topic(),
                 store.topicId(),

@@ -7,7 +7,7 @@ import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.loop.Clock;
@@ -78,7 +78,7 @@ abstract class VersionsFixture {
         return builder.build(harness.settings(settings));
     }
 
-    void rewriteRecords(UnaryOperator<StoreRecord> change) {
+    void rewriteRecords(UnaryOperator<StateDescription> change) {
         new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
                 .updateIfNeeded(
                         recorded -> recorded.withStores(Maps.transformValues(recorded.stores(), change::apply)));

@@ -3,7 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.deploy.RecordedKinds;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.RowKind;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,17 +24,17 @@ public final class SimulatedSavepoint {
     /** Returns a savepoint as release c84da666 wrote it: without source rows, and without the newer notes on its stores. */
     public static Savepoint ofEarlierRelease(Savepoint savepoint) {
         Manifest manifest = savepoint.manifest.withSourceRows(Map.of());
-        for (Map.Entry<String, StoreRecord> store :
+        for (Map.Entry<String, StateDescription> store :
                 savepoint.manifest.deployment().entrySet()) {
             manifest = manifest.with(store.getKey(), ofEarlierRelease(store.getValue()));
         }
         return new Savepoint(savepoint.directory(), manifest);
     }
 
-    public static StoreRecord ofEarlierRelease(StoreRecord store) {
+    public static StateDescription ofEarlierRelease(StateDescription store) {
         String lines = new String(store.toBytes(), StandardCharsets.UTF_8)
                 .replaceAll("note.(needs|surroundings|methods|input.ids|former.input|graph\\.\\w+)=.*\n", "");
-        return StoreRecord.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
+        return StateDescription.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the kinds of the stores that have rows in a savepoint. */

@@ -8,7 +8,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.reset.ApplicationReset;
@@ -172,7 +172,8 @@ final class FormerInputsTest extends SwitchFixture {
     @Test
     void originalStillHasTheRecordOfAnEarlierRelease_itsStoresCount() {
         startOriginal(namedSums("in"), 100);
-        Map<String, StoreRecord> stores = new DeploymentTopic(original.cluster().connect("reader"), "app")
+        Map<String, StateDescription> stores = new DeploymentTopic(
+                        original.cluster().connect("reader"), "app")
                 .read()
                 .deployment()
                 .stores();

@@ -13,7 +13,7 @@ import io.streamwright.control.GrownInput;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
@@ -156,7 +156,7 @@ public final class InputCheck {
     }
 
     /** Returns the offsets that skip all records of an intermediate topic. */
-    public Map<TopicPartition, Long> skip(String topic, Map<String, StoreRecord> stores) {
+    public Map<TopicPartition, Long> skip(String topic, Map<String, StateDescription> stores) {
         if (inventory.recorded().isComplete()
                 && inventory.recorded().inputs().contains(topic)
                 && !inventory.recorded().mayWrite(topic)) {
@@ -178,7 +178,7 @@ public final class InputCheck {
 
     /** Returns warnings about the records that the present stores miss if they start empty at some offsets. */
     public List<String> checkWhole(Map<TopicPartition, Long> starts) {
-        Map<String, StoreRecord> stores = inventory.deployment().stores();
+        Map<String, StateDescription> stores = inventory.deployment().stores();
         InputReaders readers = InputReaders.in(stores, Map.of())
                 .withUndescribed(
                         Sets.filter(inventory.stateTopics(), topic -> topic.endsWith("-changelog")),
@@ -193,7 +193,7 @@ public final class InputCheck {
 
     /** Returns a warning for each store that would load records which the stores behind it never get, if those start empty at some offsets. */
     public List<String> checkLoaded(Map<TopicPartition, Long> starts) {
-        Map<String, StoreRecord> stores = inventory.deployment().stores();
+        Map<String, StateDescription> stores = inventory.deployment().stores();
         InputReaders readers = InputReaders.in(stores, Map.of());
         List<String> warnings = new ArrayList<>();
         for (String name : new TreeSet<>(stores.keySet())) {
@@ -248,7 +248,7 @@ public final class InputCheck {
                         .contains(input));
     }
 
-    private Stream<StoreRecord> stores() {
+    private Stream<StateDescription> stores() {
         return inventory.deployment().stores().values().stream().filter(store -> !store.isOrphaned());
     }
 

@@ -5,7 +5,7 @@ import com.google.common.collect.Streams;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,8 +62,8 @@ public record OwnTopics(
                 || recorded.isComplete()
                 || !recorded.internal().isEmpty()
                 || !deployment.stores().isEmpty();
-        boolean listsChangelogs =
-                recorded.isComplete() || deployment.stores().values().stream().anyMatch(StoreRecord::hasOwnChangelog);
+        boolean listsChangelogs = recorded.isComplete()
+                || deployment.stores().values().stream().anyMatch(StateDescription::hasOwnChangelog);
         var found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
         for (String topic : Sets.difference(others.topics, Sets.union(inputs, recorded.inputs()))) {
             boolean isChangelog = topic.endsWith("-changelog");

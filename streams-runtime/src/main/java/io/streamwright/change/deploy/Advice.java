@@ -1,6 +1,6 @@
 package io.streamwright.change.deploy;
 
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.TableOperator;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ final class Advice {
     private Advice() {}
 
     /** Returns how an operator gets a store with a given name. {@code StreamJoined.as} would add a suffix. */
-    static String howToName(StoreRecord store) {
+    static String howToName(StateDescription store) {
         return store.isOfStreamJoin() ? "with the store suppliers of StreamJoined" : "with Materialized.as";
     }
 

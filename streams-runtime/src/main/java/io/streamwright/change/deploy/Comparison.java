@@ -13,7 +13,7 @@ import io.streamwright.control.EditMarks;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.store.RowEdits;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
@@ -45,7 +45,8 @@ record Comparison(
                 .verify(facts.existing(), declared.topics());
         var graph = new GraphAnalysis(declared.graph());
         Map<String, StoreOperator> operators = describeOperators(graph);
-        Map<String, StoreRecord> described = new TreeMap<>(Maps.transformValues(operators, EarlierReleases::describe));
+        Map<String, StateDescription> described =
+                new TreeMap<>(Maps.transformValues(operators, EarlierReleases::describe));
         var matching = new Matching(new RecordedOperators(recorded), graph, operators, unrecorded(described));
         var fillCheck = new FillCheck(declared, facts, matching);
         Optional<RecordedFill> planned = fillCheck.plan(described, nowMs, report);
@@ -53,16 +54,16 @@ record Comparison(
         report.filled(fill);
 
         var stores = new StoreCheck(declared, facts, matching, fill, serdes, readings, pending, nowMs, report);
-        Map<String, StoreRecord> after = new TreeMap<>(Maps.transformEntries(described, stores::check));
+        Map<String, StateDescription> after = new TreeMap<>(Maps.transformEntries(described, stores::check));
         checkPendingWork(after, matching);
         after.putAll(stores.checkOtherTopics());
-        Map<String, StoreRecord> edits =
+        Map<String, StateDescription> edits =
                 new WaitingEdits(pending, fill).verify(facts.before(), described.keySet(), facts.existing(), report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
         addOrphans(after);
         new UnusedTopics(declared, facts, pending, report)
                 .check(
-                        Set.copyOf(Collections2.transform(edits.values(), StoreRecord::topic)),
+                        Set.copyOf(Collections2.transform(edits.values(), StateDescription::topic)),
                         topic -> fillCheck.mayAbandon(topic, fill));
         addHistory(after, fill, impairedBefore);
 
@@ -78,15 +79,16 @@ record Comparison(
         String writtenTo = facts.idOf(DeploymentTopic.nameFor(declared.applicationId()));
         Map<String, StoreOperator> operators = new TreeMap<>();
         declared.stores().forEach((name, store) -> {
-            StoreRecord record = declared.readers().addTo(store.toRecord(facts.idOf(store.topic()), writtenTo), name);
+            StateDescription record =
+                    declared.readers().addTo(store.toRecord(facts.idOf(store.topic()), writtenTo), name);
             operators.put(name, graph.operatorOf(name, FormerInputs.withIds(record, facts.ids())));
         });
         return operators;
     }
 
     /** Returns the stores that have run without a description. If there is no record at all, one may have had no row yet. */
-    private Set<String> unrecorded(Map<String, StoreRecord> described) {
-        Map<String, StoreRecord> candidates = Maps.filterEntries(
+    private Set<String> unrecorded(Map<String, StateDescription> described) {
+        Map<String, StateDescription> candidates = Maps.filterEntries(
                 described,
                 store -> !facts.before().containsKey(store.getKey())
                         && !facts.missingChangelogs().contains(store.getValue().topic()));
@@ -94,13 +96,14 @@ record Comparison(
             return candidates.keySet();
         }
         Set<String> written = facts.written(
-                candidates.values().stream().map(StoreRecord::topic).toList());
+                candidates.values().stream().map(StateDescription::topic).toList());
         return Maps.filterValues(candidates, store -> written.contains(store.topic()))
                 .keySet();
     }
 
-    private void checkPendingWork(Map<String, StoreRecord> now, Matching matching) {
-        Map<String, StoreRecord> used = Maps.filterValues(facts.before(), old -> old.isStore() && !old.isOrphaned());
+    private void checkPendingWork(Map<String, StateDescription> now, Matching matching) {
+        Map<String, StateDescription> used =
+                Maps.filterValues(facts.before(), old -> old.isStore() && !old.isOrphaned());
         used.forEach((name, old) -> {
             if (!report.accepts(Kind.PENDING, name)
                     && old.hasOwnChangelog()
@@ -110,7 +113,7 @@ record Comparison(
         });
     }
 
-    private void addOrphans(Map<String, StoreRecord> after) {
+    private void addOrphans(Map<String, StateDescription> after) {
         var missed = new MissedInput(declared, facts);
         Maps.difference(facts.before(), after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {
@@ -124,8 +127,8 @@ record Comparison(
     }
 
     /** Adds what replays and switches must know about the past of the state. */
-    private void addHistory(Map<String, StoreRecord> after, Fill fill, Set<String> impairedBefore) {
-        Map<String, StoreRecord> before = facts.before();
+    private void addHistory(Map<String, StateDescription> after, Fill fill, Set<String> impairedBefore) {
+        Map<String, StateDescription> before = facts.before();
         after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
         if (InputReaders.areOfEarlierRelease(before)) {
             after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(nowMs));

@@ -9,7 +9,7 @@ import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.Notes;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreSpec;
@@ -99,8 +99,8 @@ record DeclaredStore(
                 .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
     }
 
-    StoreRecord toRecord(String topicId, String deploymentTopicId) {
-        return new StoreRecord(
+    StateDescription toRecord(String topicId, String deploymentTopicId) {
+        return new StateDescription(
                 role.shape(),
                 topic,
                 topicId,

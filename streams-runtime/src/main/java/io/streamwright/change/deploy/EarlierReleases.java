@@ -4,7 +4,7 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.Note;
 import io.streamwright.control.Notes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,7 @@ final class EarlierReleases {
     private EarlierReleases() {}
 
     /** Returns an operator whose other parts are unknown. */
-    static StoreOperator operatorOf(String store, StoreRecord record) {
+    static StoreOperator operatorOf(String store, StateDescription record) {
         Notes notes = record.notes();
         return new StoreOperator(
                 store,
@@ -49,13 +49,13 @@ final class EarlierReleases {
     }
 
     /** Returns whether the lack of a recorded derivation can have another reason than that no table feeds the store. */
-    static boolean mayLackDerivations(Map<String, StoreRecord> records) {
+    static boolean mayLackDerivations(Map<String, StateDescription> records) {
         return InputReaders.areOfEarlierRelease(records);
     }
 
     /** Returns the description of an operator's store, with the digests. */
-    static StoreRecord describe(StoreOperator operator) {
-        StoreRecord record = GeneratedNames.isGenerated(operator.store())
+    static StateDescription describe(StoreOperator operator) {
+        StateDescription record = GeneratedNames.isGenerated(operator.store())
                 ? operator.record().noting(STRUCTURE, operator.structure().orElseThrow())
                 : operator.record();
         return operator.derivation()

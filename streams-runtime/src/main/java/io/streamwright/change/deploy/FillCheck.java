@@ -9,7 +9,7 @@ import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RowKind;
@@ -38,7 +38,7 @@ final class FillCheck {
 
     private final LogFacts facts;
     private final Matching matching;
-    private final Map<String, StoreRecord> before;
+    private final Map<String, StateDescription> before;
 
     FillCheck(Declaration declared, LogFacts facts, Matching matching) {
         this.declared = declared;
@@ -52,7 +52,7 @@ final class FillCheck {
     }
 
     /** Returns the fill for the stores of the starting topology. It has no targets if lookups only wait for an earlier one. */
-    Optional<RecordedFill> plan(Map<String, StoreRecord> now, long nowMs, DeploymentReport report) {
+    Optional<RecordedFill> plan(Map<String, StateDescription> now, long nowMs, DeploymentReport report) {
 
         Optional<RecordedFill> next = choose(now, nowMs, report);
         Set<String> earlier = Sets.difference(
@@ -72,7 +72,7 @@ final class FillCheck {
                         .inTransit(awaited, racing));
     }
 
-    private Optional<RecordedFill> choose(Map<String, StoreRecord> now, long nowMs, DeploymentReport report) {
+    private Optional<RecordedFill> choose(Map<String, StateDescription> now, long nowMs, DeploymentReport report) {
 
         Optional<RecordedFill> unfinished =
                 RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, facts.existing()));
@@ -143,14 +143,14 @@ final class FillCheck {
      * no store that is kept may have moved to another topic.
      */
     boolean mayAbandon(String topic, Fill fill) {
-        boolean isOfTables = Optional.ofNullable(before.get(StoreRecord.nameOfTopic(applicationId, topic)))
+        boolean isOfTables = Optional.ofNullable(before.get(StateDescription.nameOfTopic(applicationId, topic)))
                 .flatMap(recorded -> RecordedKinds.ofTopic(topic, recorded, List.of()))
                 .filter(EnumSet.of(RowKind.CHANGES, RowKind.REQUESTS, RowKind.RESPONSES)::contains)
                 .isPresent();
         return isOfTables
                 && Sets.difference(before.keySet(), fill.targets()).stream()
                         .flatMap(store -> topicsOf(store).stream())
-                        .allMatch(used -> before.containsKey(StoreRecord.nameOfTopic(applicationId, used)));
+                        .allMatch(used -> before.containsKey(StateDescription.nameOfTopic(applicationId, used)));
     }
 
     private List<String> topicsOf(String store) {
@@ -161,12 +161,12 @@ final class FillCheck {
     }
 
     /** Kafka Streams and the first release kept no record, so the changelogs must tell which stores they had. */
-    private StoreChanges changes(Map<String, StoreRecord> now) {
+    private StoreChanges changes(Map<String, StateDescription> now) {
         Multimap<String, String> consumed = facts.consumed();
-        Map<String, StoreRecord> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
+        Map<String, StateDescription> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
         Set<String> written = facts.written(unrecorded.values().stream()
-                .filter(StoreRecord::hasOwnChangelog)
-                .map(StoreRecord::topic)
+                .filter(StateDescription::hasOwnChangelog)
+                .map(StateDescription::topic)
                 .toList());
         Set<String> withRows = Maps.filterValues(unrecorded, store -> written.contains(store.topic()))
                 .keySet();

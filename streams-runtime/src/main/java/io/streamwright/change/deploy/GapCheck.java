@@ -2,8 +2,8 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Sets;
 import io.streamwright.control.Fill;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.StateGaps;
-import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreNode;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * @param now the records of the starting topology
  */
 record GapCheck(
-        Declaration declared, LogFacts facts, Map<String, StoreRecord> now, Fill fill, DeploymentReport report) {
+        Declaration declared, LogFacts facts, Map<String, StateDescription> now, Fill fill, DeploymentReport report) {
     /** Takes what the start has found impaired before it created its topics, which hide some of those findings. */
     StateGaps find(Set<String> impairedBefore) {
         Set<String> impaired = Sets.union(impairedBefore, report.impaired());
@@ -57,8 +57,8 @@ record GapCheck(
     }
 
     private boolean continuesChangelog(StoreNode store) {
-        StoreRecord old = facts.before().get(store.name());
-        StoreRecord next = now.get(store.name());
+        StateDescription old = facts.before().get(store.name());
+        StateDescription next = now.get(store.name());
         boolean hadChangelog = store.changelog()
                 .map(topic -> topic.resolve(declared.applicationId()))
                 .filter(topic -> facts.existing().contains(topic)
@@ -77,7 +77,7 @@ record GapCheck(
      * instance writes no row before it has recorded its stores, so other rows are from a savepoint without descriptions.
      */
     private boolean isOlder(String changelog) {
-        return facts.before().containsKey(StoreRecord.nameOfTopic(declared.applicationId(), changelog))
+        return facts.before().containsKey(StateDescription.nameOfTopic(declared.applicationId(), changelog))
                 || (facts.before().isEmpty()
                         && !facts.written(List.of(changelog)).isEmpty());
     }

@@ -10,7 +10,7 @@ import com.google.common.hash.Hashing;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.OperatorGraph.Node;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
@@ -103,7 +103,7 @@ final class GraphAnalysis {
                 .count();
     }
 
-    StoreOperator operatorOf(String store, StoreRecord record) {
+    StoreOperator operatorOf(String store, StateDescription record) {
         Optional<TableOperator> table = tables.ofStore(store);
         Set<String> users = nodesByStore.get(store);
         Set<String> behind =

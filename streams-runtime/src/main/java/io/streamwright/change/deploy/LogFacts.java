@@ -10,7 +10,7 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.Blueprint;
@@ -77,7 +77,8 @@ final class LogFacts {
     }
 
     /** A topic of the last deployment that the ACLs now hide may hold pending work, so it counts as existing. */
-    private static Set<String> existingTopics(LogTopics topics, Set<String> listed, Map<String, StoreRecord> before) {
+    private static Set<String> existingTopics(
+            LogTopics topics, Set<String> listed, Map<String, StateDescription> before) {
         Set<String> existing = new HashSet<>(listed);
         for (String topic : RecordedTopics.derivedFrom(
                         Maps.filterValues(before, store -> !store.isOrphaned()).values())
@@ -103,7 +104,7 @@ final class LogFacts {
     }
 
     /** Returns the recorded descriptions. */
-    Map<String, StoreRecord> before() {
+    Map<String, StateDescription> before() {
         return image.deployment().stores();
     }
 
@@ -131,7 +132,7 @@ final class LogFacts {
     }
 
     /** Returns whether an earlier run may have written to a store. */
-    boolean mayHaveRows(StoreRecord store) {
+    boolean mayHaveRows(StateDescription store) {
         return existing.contains(store.topic())
                 ? hasRecords(store.topic())
                 : store.topic().isEmpty() && hasProcessed(store.sources());

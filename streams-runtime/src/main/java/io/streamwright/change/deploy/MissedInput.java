@@ -3,7 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.control.Note;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
 import java.util.Map;
@@ -21,14 +21,14 @@ import org.apache.kafka.common.TopicPartition;
 record MissedInput(Declaration declared, LogFacts facts) {
     private static final Note<Map<String, Long>> STOPPED_AT = Note.ofNumbersByName("stopped.at");
 
-    StoreRecord orphan(StoreRecord store) {
+    StateDescription orphan(StateDescription store) {
         return store.isOrphaned()
                 ? store
                 : store.orphaned().noting(STOPPED_AT, Maps.toMap(inputsOf(store), this::positionOf));
     }
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
-    Optional<String> conflict(String name, StoreRecord orphan) {
+    Optional<String> conflict(String name, StateDescription orphan) {
         StoreNode store = Objects.requireNonNull(declared.topology().stores().get(name));
         // Records that only wait in a store do not become outdated.
         if (!store.hasOwnChangelog() || store.role().kind().pendingWork().isPresent() || orphan.isOfStreamJoin()) {
@@ -46,7 +46,7 @@ record MissedInput(Declaration declared, LogFacts facts) {
                         + " that were processed without it. " + remedy);
     }
 
-    private boolean wasRead(String topic, StoreRecord orphan) {
+    private boolean wasRead(String topic, StateDescription orphan) {
         return orphan.notes()
                 .get(STOPPED_AT)
                 .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
@@ -71,7 +71,7 @@ record MissedInput(Declaration declared, LogFacts facts) {
                 .collect(Collectors.toSet());
     }
 
-    private static Set<String> inputsOf(StoreRecord store) {
+    private static Set<String> inputsOf(StateDescription store) {
         return Sets.union(store.sources(), store.inputs().keySet());
     }
 

@@ -12,7 +12,7 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
 import io.streamwright.control.RecordedFill;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
@@ -173,7 +173,7 @@ final class OutputCheck {
         if (isNew) {
             return Optional.empty();
         }
-        Map<String, StoreRecord> writers = Maps.filterValues(
+        Map<String, StateDescription> writers = Maps.filterValues(
                 before.stores(), store -> isInUse(store) && store.outputs().contains(name));
         Set<String> removed = new TreeSet<>(
                 Sets.filter(writers.keySet(), store -> !isInUse(next.stores().get(store))));
@@ -287,7 +287,7 @@ final class OutputCheck {
         boolean isRouted = output.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED));
         return Sets.filter(
                 deployment.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets(), target -> {
-                    StoreRecord store = deployment.stores().get(target);
+                    StateDescription store = deployment.stores().get(target);
                     return store == null
                             ? isRouted || Fill.outputsIn(target).contains(name)
                             : output.stores().contains(target)
@@ -296,8 +296,8 @@ final class OutputCheck {
     }
 
     private boolean hasAnotherKeySerde(String store) {
-        StoreRecord old = before.stores().get(store);
-        StoreRecord present = next.stores().get(store);
+        StateDescription old = before.stores().get(store);
+        StateDescription present = next.stores().get(store);
         return old != null && present != null && !KeyLayout.of(present).mayHaveSerdeOf(KeyLayout.of(old));
     }
 
@@ -361,7 +361,7 @@ final class OutputCheck {
     }
 
     /** Returns the offsets below which an output has had the deletions of a store. */
-    private Map<TopicPartition, Long> followedEnds(StoreRecord store, TableOutput output) {
+    private Map<TopicPartition, Long> followedEnds(StateDescription store, TableOutput output) {
         if (output.isOutdated() || !output.buffers().isEmpty()) {
             return Map.of();
         }
@@ -371,7 +371,7 @@ final class OutputCheck {
     }
 
     private void add(
-            Correction.Kind kind, String name, StoreRecord store, String output, Map<TopicPartition, Long> ends) {
+            Correction.Kind kind, String name, StateDescription store, String output, Map<TopicPartition, Long> ends) {
         Map<Integer, Correction.Range> ranges = new HashMap<>();
         partitionsOf(store)
                 .forEach(partition ->
@@ -379,7 +379,7 @@ final class OutputCheck {
         corrections.add(new Correction(kind, name, KeyLayout.of(store), Set.of(output), store.topic(), ranges));
     }
 
-    private List<TopicPartition> partitionsOf(StoreRecord store) {
+    private List<TopicPartition> partitionsOf(StateDescription store) {
         int count = facts.topics()
                 .partitionCounts(Set.of(store.topic()))
                 .getOrDefault(store.topic(), KeyLayout.of(store).partitions());
@@ -423,7 +423,7 @@ final class OutputCheck {
         return !table.isDerived()
                 && table.store()
                         .filter(name -> {
-                            StoreRecord store = next.stores().get(name);
+                            StateDescription store = next.stores().get(name);
                             return store == null
                                     || store.isOfWindowedAggregation()
                                     || (!isInUse(before.stores().get(name))
@@ -440,7 +440,7 @@ final class OutputCheck {
 
     /** Returns whether each store that is new to an output only stands at another place on its way, or is read from the same topic. */
     private boolean hasSameRows(TableOutput former, TableOutput now) {
-        Map<String, StoreRecord> old = Maps.filterKeys(before.stores(), former.stores()::contains);
+        Map<String, StateDescription> old = Maps.filterKeys(before.stores(), former.stores()::contains);
         return former.stores().isEmpty()
                 || Maps.filterKeys(next.stores(), Sets.difference(now.stores(), former.stores())::contains)
                         .entrySet()
@@ -484,7 +484,7 @@ final class OutputCheck {
         return path.streams().stream().flatMap(stream -> tables.before(stream).stream());
     }
 
-    private static boolean isInUse(@Nullable StoreRecord store) {
+    private static boolean isInUse(@Nullable StateDescription store) {
         return store != null && store.isStore() && !store.isOrphaned();
     }
 

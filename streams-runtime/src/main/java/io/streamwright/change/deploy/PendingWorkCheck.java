@@ -3,7 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
@@ -32,11 +32,16 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
      *
      * @param next its description in the topology that is starting; null if that lacks it
      */
-    void verify(String name, StoreRecord old, @Nullable StoreRecord next, Matching matching, DeploymentReport report) {
+    void verify(
+            String name,
+            StateDescription old,
+            @Nullable StateDescription next,
+            Matching matching,
+            DeploymentReport report) {
         changeOf(name, old, next, matching).ifPresent(change -> verify(name, old, change, report));
     }
 
-    private void verify(String name, StoreRecord store, String change, DeploymentReport report) {
+    private void verify(String name, StateDescription store, String change, DeploymentReport report) {
         List<RowKind> kinds = kindsOfWorkIn(name, store);
         // A guessed kind needs rows that confirm it.
         boolean isHidden = !kinds.isEmpty()
@@ -52,7 +57,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
     }
 
     private static Optional<String> changeOf(
-            String name, StoreRecord old, @Nullable StoreRecord next, Matching matching) {
+            String name, StateDescription old, @Nullable StateDescription next, Matching matching) {
         if (next == null) {
             return Optional.of(
                     "is no longer in the topology. Keep its operator, and name it so that the store keeps this name");
@@ -73,7 +78,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
                 + ". Give the former operators their old names and new operators names of their own");
     }
 
-    private List<RowKind> kindsOfWorkIn(String name, StoreRecord store) {
+    private List<RowKind> kindsOfWorkIn(String name, StateDescription store) {
         // Earlier releases recorded no emit strategy, but committed how far they had closed the windows.
         boolean emitsOnClose = store.emitsOnClose()
                 || log.topics().lastCommittedOffsets(applicationId).values().stream()
@@ -136,7 +141,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
             String former,
             TaskLayout layout,
             Set<String> existing,
-            Map<String, StoreRecord> before,
+            Map<String, StateDescription> before,
             DeploymentReport report) {
         for (TopicSpec successor : layout.internalTopics()) {
             String name = successor.name();

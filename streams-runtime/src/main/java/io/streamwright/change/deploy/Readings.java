@@ -8,7 +8,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Note;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogErrors;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The facts that an instance has learned about its serdes, such as that they read a certain field. Their hashes become a note in each
- * {@link StoreRecord}, with which the next deployment is compared. A refuted fact stays refuted for the run.
+ * {@link StateDescription}, with which the next deployment is compared. A refuted fact stays refuted for the run.
  *
  * <p>Thread-safe: one lock, which is not held during a write.
  */
@@ -50,7 +50,7 @@ public final class Readings {
         return Hashing.crc32c().hashString(fact, UTF_8).toString();
     }
 
-    static Set<String> in(@Nullable StoreRecord store) {
+    static Set<String> in(@Nullable StateDescription store) {
         return store == null ? Set.of() : store.notes().get(NOTE).orElse(Set.of());
     }
 
@@ -68,7 +68,7 @@ public final class Readings {
     }
 
     /** Returns a record with the facts of the one that it replaces, as far as they still hold, and with the new ones. */
-    synchronized StoreRecord addTo(StoreRecord store, @Nullable StoreRecord before) {
+    synchronized StateDescription addTo(StateDescription store, @Nullable StateDescription before) {
         Facts facts = byTopic.get(
                 store.isStore()
                         ? store.topic()

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.topology.RowKind;
@@ -42,7 +42,7 @@ public final class RecordedKinds {
      *
      * @param firstRows some of its rows, without tombstones; they decide if the kind is not recorded
      */
-    public static RowKind of(String name, StoreRecord store, List<LogRecord> firstRows) {
+    public static RowKind of(String name, StateDescription store, List<LogRecord> firstRows) {
         Optional<Partitioning> recorded = store.partitioning();
         if (recorded.isPresent() && recorded.get().isDeclared()) {
             return recorded.get().kind();
@@ -62,7 +62,7 @@ public final class RecordedKinds {
     }
 
     /** Returns the kind of a repartition topic; empty if its rows may be either records or the updates of a grouped table. */
-    public static Optional<RowKind> ofTopic(String topic, StoreRecord record, List<LogRecord> firstRows) {
+    public static Optional<RowKind> ofTopic(String topic, StateDescription record, List<LogRecord> firstRows) {
         Optional<RowKind> declared =
                 record.partitioning().filter(Partitioning::isDeclared).map(Partitioning::kind);
 
@@ -97,7 +97,7 @@ public final class RecordedKinds {
     }
 
     /** Returns whether a table passes the headers of a row to its serdes. */
-    public static boolean hasHeaders(StoreRecord store, RowFormat format, LogRecord row) {
+    public static boolean hasHeaders(StateDescription store, RowFormat format, LogRecord row) {
         return store.partitioning().filter(Partitioning::isDeclared).isPresent()
                 ? store.serdes().hasHeaders()
                 : format.hasPlainValues()
@@ -106,7 +106,7 @@ public final class RecordedKinds {
     }
 
     /** Returns the kinds that a store may be of. If there are several, {@link #canHave} decides. */
-    static List<RowKind> candidates(String name, StoreRecord store) {
+    static List<RowKind> candidates(String name, StateDescription store) {
         RowKind kind = of(name, store, List.of());
         return store.partitioning().isEmpty() && (kind == RowKind.TABLE || kind == RowKind.CALLS)
                 ? List.of(kind, RowKind.TIMERS)

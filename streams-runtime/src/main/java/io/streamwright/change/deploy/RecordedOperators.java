@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.control.Deployment;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +18,7 @@ public final class RecordedOperators {
     public RecordedOperators(Deployment recorded) {
         this.graph = recorded.graph().map(GraphAnalysis::new);
         this.all = ImmutableMap.copyOf(Maps.transformEntries(
-                Maps.filterValues(recorded.stores(), StoreRecord::isStore),
+                Maps.filterValues(recorded.stores(), StateDescription::isStore),
                 (store, record) -> graph.filter(known -> known.hasStore(store) && !record.isOrphaned())
                         .map(known -> known.operatorOf(store, record))
                         .orElseGet(() -> EarlierReleases.operatorOf(store, record))));

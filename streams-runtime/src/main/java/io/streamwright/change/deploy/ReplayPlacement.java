@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.control.Partitioning;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.RowKind;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>Immutable.
  */
 public final class ReplayPlacement {
-    private final Map<String, StoreRecord> stores;
+    private final Map<String, StateDescription> stores;
     private final Map<String, Integer> partitions;
     private final Set<String> grownTopics = new HashSet<>();
     private final Map<String, Integer> recordedWindowBytes = new HashMap<>();
@@ -35,13 +35,13 @@ public final class ReplayPlacement {
     private final Map<String, Integer> leastWindowBytes = new HashMap<>();
 
     /** By the topic of a foreign-key join's subscriptions. */
-    private final Map<String, StoreRecord> leftTables = new HashMap<>();
+    private final Map<String, StateDescription> leftTables = new HashMap<>();
 
     /** Takes the recorded stores, and the partition counts of further topics whose keys have moved. */
-    public ReplayPlacement(Map<String, StoreRecord> stores, Map<String, Integer> others) {
+    public ReplayPlacement(Map<String, StateDescription> stores, Map<String, Integer> others) {
         this.stores = stores;
         this.partitions = new HashMap<>(others);
-        for (StoreRecord store : stores.values()) {
+        for (StateDescription store : stores.values()) {
             hashedInputs(store).forEach((input, count) -> partitions.merge(input, count, Math::max));
             if (!store.isOrphaned()) {
                 store.partitioning().ifPresent(rows -> noteKeys(store, rows));
@@ -49,13 +49,13 @@ public final class ReplayPlacement {
         }
     }
 
-    private void noteKeys(StoreRecord store, Partitioning rows) {
+    private void noteKeys(StateDescription store, Partitioning rows) {
         grownTopics.addAll(grownInputs(store));
         recordedWindowBytes.putAll(rows.windowedInputs());
         Sets.filter(rows.keyedBy(), topic -> !RecordedKinds.hasResponses(topic))
                 .forEach(topic -> leastWindowBytes.merge(topic, rows.windowBytes(), Math::min));
 
-        StoreRecord left = stores.get(rows.subscribers());
+        StateDescription left = stores.get(rows.subscribers());
         if (left != null && rows.kind() == RowKind.SUBSCRIPTIONS) {
             Sets.filter(rows.keyedBy(), RecordedKinds::hasSubscriptions).forEach(topic -> leftTables.put(topic, left));
 
@@ -63,25 +63,25 @@ public final class ReplayPlacement {
         }
     }
 
-    private static Stream<String> responsesTo(StoreRecord left) {
+    private static Stream<String> responsesTo(StateDescription left) {
         return left.partitioning().stream()
                 .flatMap(rows -> rows.keyedBy().stream())
                 .filter(RecordedKinds::hasResponses);
     }
 
-    private static int windowBytesOfResults(StoreRecord store) {
+    private static int windowBytesOfResults(StateDescription store) {
         return store.partitioning()
                 .map(rows -> rows.windowBytes() + rows.kind().windowBytes())
                 .orElse(0);
     }
 
-    private static Set<String> grownInputs(StoreRecord store) {
+    private static Set<String> grownInputs(StateDescription store) {
         return Sets.intersection(
                 store.partitioning().map(Partitioning::keyedBy).orElse(Set.of()),
                 store.grown().keySet());
     }
 
-    private static Map<String, Integer> hashedInputs(StoreRecord store) {
+    private static Map<String, Integer> hashedInputs(StateDescription store) {
         return Maps.filterKeys(store.inputs(), input -> store.grown().getOrDefault(input, false));
     }
 
@@ -103,7 +103,7 @@ public final class ReplayPlacement {
 
     /** Returns the inputs whose partitions a record follows. They have the same number of partitions. */
     private List<String> placingInputs(String topic, long offset, String holder) {
-        StoreRecord store = stores.get(holder);
+        StateDescription store = stores.get(holder);
         if (store == null) {
             return List.of(topic);
         }
@@ -117,7 +117,7 @@ public final class ReplayPlacement {
 
     /** Returns the partition count of an input whose keys have moved by their hash. A holder's own record of that takes precedence. */
     private Optional<Integer> hashedCount(String input, String holder) {
-        StoreRecord store = stores.get(holder);
+        StateDescription store = stores.get(holder);
         Map<String, Integer> counts =
                 store != null && grownInputs(store).contains(input) ? hashedInputs(store) : partitions;
         return Optional.ofNullable(counts.get(input));
@@ -125,7 +125,7 @@ public final class ReplayPlacement {
 
     public Replay place(Replay replay) {
         Replay moved = withKeyMoved(replay);
-        StoreRecord left = leftTables.get(replay.source().topic());
+        StateDescription left = leftTables.get(replay.source().topic());
         if (left == null || !replay.holder().isEmpty()) {
             return moved;
         }
@@ -139,7 +139,7 @@ public final class ReplayPlacement {
     private Replay withKeyMoved(Replay replay) {
         String topic = replay.source().topic();
         byte[] key = replay.record().key();
-        StoreRecord holder = stores.get(replay.holder());
+        StateDescription holder = stores.get(replay.holder());
         int windowBytes = holder == null
                 ? recordedWindowBytes.getOrDefault(topic, leastWindowBytes.getOrDefault(topic, 0))
                 : windowBytesOfResults(holder);

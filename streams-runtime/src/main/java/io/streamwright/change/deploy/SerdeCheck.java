@@ -18,7 +18,7 @@ import io.streamwright.change.deploy.TrialReads.Finding;
 import io.streamwright.change.deploy.TrialReads.Side;
 import io.streamwright.change.deploy.TrialReads.Stored;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
@@ -113,7 +113,7 @@ final class SerdeCheck {
      */
     RecordedSerdes check(
             DeclaredStore store,
-            @Nullable StoreRecord before,
+            @Nullable StateDescription before,
             boolean hasChangelog,
             boolean isCleared,
             DeploymentReport report) {
@@ -144,11 +144,11 @@ final class SerdeCheck {
     }
 
     /** Checks the unread records of a repartition topic, and returns its record. */
-    StoreRecord checkTopic(
+    StateDescription checkTopic(
             String topic,
             HeldData data,
-            StoreRecord now,
-            @Nullable StoreRecord before,
+            StateDescription now,
+            @Nullable StateDescription before,
             boolean exists,
             DeploymentReport report) {
         // A record that cannot be read may be the only one, and goes to the deserialization handler.
@@ -260,7 +260,7 @@ final class SerdeCheck {
                 String topic,
                 HeldData data,
                 boolean hasHeaders,
-                @Nullable StoreRecord before,
+                @Nullable StateDescription before,
                 Predicate<Side<?>> failureCounts) {
             this.facts = Readings.in(before);
             this.failureCounts = failureCounts;

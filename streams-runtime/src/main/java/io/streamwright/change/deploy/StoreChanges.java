@@ -2,7 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,8 @@ import java.util.Set;
  *
  */
 record StoreChanges(
-        Map<String, StoreRecord> before,
-        Map<String, StoreRecord> now,
+        Map<String, StateDescription> before,
+        Map<String, StateDescription> now,
         Set<String> added,
         Set<String> doubtful,
         Multimap<String, String> consumed,
@@ -39,7 +39,7 @@ record StoreChanges(
     boolean isKept(String store) {
         return isDescribed(store)
                 && !isNew(store)
-                && recorded(store).filter(StoreRecord::isOrphaned).isEmpty();
+                && recorded(store).filter(StateDescription::isOrphaned).isEmpty();
     }
 
     boolean isAddedOrRemoved(String store) {
@@ -48,7 +48,7 @@ record StoreChanges(
 
     /** Returns whether a store may have rows when its task opens, also from a source topic that restores it. */
     boolean mayHaveRows(String store) {
-        StoreRecord next = now.get(store);
+        StateDescription next = now.get(store);
         return next != null && (!isNew(store) || consumed.containsValue(next.topic()));
     }
 
@@ -75,7 +75,7 @@ record StoreChanges(
     boolean reachedNoneOf(String store, List<String> outputs) {
         if (isNew(store) && mayHaveRows(store)) { // from its source topic, perhaps in place of another store
             return !before.isEmpty()
-                    && Maps.filterValues(before, StoreRecord::isStore).keySet().stream()
+                    && Maps.filterValues(before, StateDescription::isStore).keySet().stream()
                             .allMatch(old -> reachedNoneOf(old, outputs));
         }
         return recorded(store)
@@ -85,11 +85,11 @@ record StoreChanges(
 
     /** Returns whether this deployment removes a store whose results reached one of some topics. */
     boolean removesWriterOf(String store, List<String> outputs) {
-        StoreRecord old = removed().get(store);
+        StateDescription old = removed().get(store);
         return old != null && !Collections.disjoint(old.outputs(), outputs);
     }
 
-    private Map<String, StoreRecord> removed() {
+    private Map<String, StateDescription> removed() {
         return Maps.filterEntries(
                 before,
                 old -> !isDescribed(old.getKey())
@@ -97,7 +97,7 @@ record StoreChanges(
                         && !old.getValue().isOrphaned());
     }
 
-    private Optional<StoreRecord> recorded(String store) {
+    private Optional<StateDescription> recorded(String store) {
         return Optional.ofNullable(before.get(store));
     }
 }

@@ -7,7 +7,7 @@ import io.streamwright.control.Builds;
 import io.streamwright.control.Fill;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedSerdes;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
@@ -34,11 +34,11 @@ record StoreCheck(
         DeploymentReport report) {
 
     /** Takes the description that follows from the topology, and returns it with the store's history. */
-    StoreRecord check(String name, StoreRecord now) {
+    StateDescription check(String name, StateDescription now) {
         DeclaredStore store = Objects.requireNonNull(declared.stores().get(name));
-        StoreRecord old = facts.before().get(name);
+        StateDescription old = facts.before().get(name);
         boolean hasTopic = facts.existing().contains(now.topic());
-        StoreRecord ofRows = now.topic().isEmpty() || hasTopic ? old : null;
+        StateDescription ofRows = now.topic().isEmpty() || hasTopic ? old : null;
         boolean isCleared = fill.cleared().contains(name);
         boolean hasSameFormat = checkRows(name, store, old, now)
                 || (old != null
@@ -48,7 +48,7 @@ record StoreCheck(
                                 .equals(Optional.of(store.role().kind())));
         RecordedSerdes read =
                 serdes.check(store, ofRows, hasSameFormat && now.hasOwnChangelog() && hasTopic, isCleared, report);
-        StoreRecord next = readings.addTo(now.following(old, read), ofRows);
+        StateDescription next = readings.addTo(now.following(old, read), ofRows);
         if ((now.hasOwnChangelog() || now.topic().isEmpty()) && !isCleared) {
             next = withFormerInputs(ofRows, next);
         }
@@ -60,7 +60,7 @@ record StoreCheck(
     }
 
     /** Returns whether a store is compatible with the rows that it finds under its name. */
-    private boolean checkRows(String name, DeclaredStore store, @Nullable StoreRecord old, StoreRecord now) {
+    private boolean checkRows(String name, DeclaredStore store, @Nullable StateDescription old, StateDescription now) {
         var compatibility = new StoreCompatibility(declared, facts);
         boolean keepsRows = !fill.cleared().contains(name);
         Optional<String> conflict =
@@ -84,7 +84,7 @@ record StoreCheck(
      * Reports a store that has another operator's rows, or may have. Only that of a stream is refused here: a derived table has the
      * {@link FillChoice}, and pending work the {@link PendingWorkCheck}.
      */
-    private void checkOwner(String name, DeclaredStore store, StoreRecord now) {
+    private void checkOwner(String name, DeclaredStore store, StateDescription now) {
         Matching.Verdict verdict = matching.verdictOn(name);
         if (verdict == Matching.Verdict.OWN || !facts.mayHaveRows(now) || pending.isEmptyHolder(store)) {
             return;
@@ -106,7 +106,7 @@ record StoreCheck(
     }
 
     /** Refuses a stream's new store if its operator is not new, and the user has not asked for a new beginning by replacing a chosen name. */
-    private void checkEmptyStart(String name, StoreRecord now) {
+    private void checkEmptyStart(String name, StateDescription now) {
         Optional<TableOperator> table = declared.topology().tables().ofStore(name);
         if (!table.map(own -> own.kind() != TableOperator.Kind.SOURCE).orElse(now.isOfStreamJoin())) {
             return;
@@ -156,7 +156,7 @@ record StoreCheck(
     }
 
     /** Takes a store that is not filled. */
-    private void checkMissedInput(String name, @Nullable StoreRecord old, StoreRecord now) {
+    private void checkMissedInput(String name, @Nullable StateDescription old, StateDescription now) {
         boolean hasTopic = facts.existing().contains(now.topic());
         if (old != null && old.isOrphaned()) {
             if (hasTopic) {
@@ -174,27 +174,27 @@ record StoreCheck(
     }
 
     /** Checks and describes the internal topics that are no described store's changelog, under names that no store can have. */
-    Map<String, StoreRecord> checkOtherTopics() {
+    Map<String, StateDescription> checkOtherTopics() {
         Set<String> ofStores =
                 declared.stores().values().stream().map(DeclaredStore::topic).collect(Collectors.toSet());
-        Map<String, StoreRecord> records = new TreeMap<>();
+        Map<String, StateDescription> records = new TreeMap<>();
         for (TopicSpec topic : declared.layout().internalTopics()) {
             if (!ofStores.contains(topic.name())) {
-                String name = StoreRecord.nameOfTopic(declared.applicationId(), topic.name());
+                String name = StateDescription.nameOfTopic(declared.applicationId(), topic.name());
                 records.put(name, checkTopic(topic, facts.before().get(name)));
             }
         }
         return records;
     }
 
-    private StoreRecord checkTopic(TopicSpec spec, @Nullable StoreRecord old) {
+    private StateDescription checkTopic(TopicSpec spec, @Nullable StateDescription old) {
         String topic = spec.name();
         boolean exists = facts.existing().contains(topic);
         boolean isInput = declared.layout().inputPartitions(any -> true).containsKey(topic);
-        StoreRecord now = serdes.checkTopic(
+        StateDescription now = serdes.checkTopic(
                 topic,
                 declared.paths().heldIn(topic),
-                StoreRecord.ofTopic(spec, isInput, declared.paths().ofTopic(topic)),
+                StateDescription.ofTopic(spec, isInput, declared.paths().ofTopic(topic)),
                 old,
                 exists && !facts.before().isEmpty(),
                 report);
@@ -207,8 +207,8 @@ record StoreCheck(
     }
 
     /** Takes a store that keeps its own rows, with the description of those if there is one. */
-    private StoreRecord withFormerInputs(@Nullable StoreRecord ofRows, StoreRecord now) {
-        StoreRecord next = ofRows == null ? now : FormerInputs.following(ofRows, now, nowMs);
+    private StateDescription withFormerInputs(@Nullable StateDescription ofRows, StateDescription now) {
+        StateDescription next = ofRows == null ? now : FormerInputs.following(ofRows, now, nowMs);
         if (declared.topology().sources().stream()
                 .anyMatch(source -> source.pattern().isPresent())) {
             // Such topics can come and go between two starts.

@@ -2,7 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.PartitionChanges;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.StoreRole;
 import java.util.Collections;
 import java.util.Optional;
@@ -24,7 +24,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
      * @param inheritsRows whether it has a generated name, and keeps the rows that it finds
      */
     Optional<String> conflict(
-            DeclaredStore store, @Nullable StoreRecord before, StoreRecord now, boolean inheritsRows) {
+            DeclaredStore store, @Nullable StateDescription before, StateDescription now, boolean inheritsRows) {
         if (before == null) {
             return missingRows(store, now);
         }
@@ -41,7 +41,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
     }
 
     /** Returns whether a store would take the last bytes of its former keys for their windows, if those keys are long enough at all. */
-    boolean hasKeysWithoutItsWindows(StoreRecord before, StoreRecord now) {
+    boolean hasKeysWithoutItsWindows(StateDescription before, StateDescription now) {
         return !before.shape().equals(StoreRole.CUSTOM_STORE)
                 && Stream.of("window store", "session store")
                         .anyMatch(type ->
@@ -51,7 +51,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                 && facts.mayHaveRows(now);
     }
 
-    private Optional<String> missingRows(DeclaredStore store, StoreRecord now) {
+    private Optional<String> missingRows(DeclaredStore store, StateDescription now) {
         return store.content()
                 .tableTopic()
                 .filter(source -> now.hasOwnChangelog()
@@ -66,7 +66,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                                         .ofStore(store.spec().name())));
     }
 
-    private boolean hasLostChangelog(StoreRecord before, StoreRecord now) {
+    private boolean hasLostChangelog(StateDescription before, StateDescription now) {
         boolean isRecreated = !before.topicId().isEmpty()
                 && before.writtenTo().equals(now.writtenTo())
                 && !before.topicId().equals(now.topicId());
@@ -75,14 +75,14 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                 && (isRecreated || !facts.existing().contains(now.topic()));
     }
 
-    private static Optional<String> changedShape(StoreRecord before, StoreRecord now) {
+    private static Optional<String> changedShape(StateDescription before, StateDescription now) {
         return before.shape().equals(now.shape())
                 ? Optional.empty()
                 : Optional.of("it was a " + before.shape() + " and is now a " + now.shape()
                         + ". Revert that, or rename the store to start it empty");
     }
 
-    private Optional<String> changedOwner(StoreRecord before, StoreRecord now) {
+    private Optional<String> changedOwner(StateDescription before, StateDescription now) {
         // If the old sources are no longer read, the input topic was replaced on purpose.
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
                 && !Collections.disjoint(
@@ -95,7 +95,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                 : Optional.empty();
     }
 
-    private static Optional<String> changedPartitions(StoreRecord before, StoreRecord now) {
+    private static Optional<String> changedPartitions(StateDescription before, StateDescription now) {
         return Maps.difference(before.inputs(), now.inputs()).entriesDiffering().entrySet().stream()
                 .findFirst()
                 .map(input -> "topic " + input.getKey() + " went from "
@@ -105,7 +105,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                         + PartitionChanges.REMEDY);
     }
 
-    private Optional<String> changedTopic(StoreRecord before, StoreRecord now) {
+    private Optional<String> changedTopic(StateDescription before, StateDescription now) {
         if (before.grown().containsKey(now.topic())) {
             return Optional.of("topic " + now.topic()
                     + " was rescaled, so the table cannot be restored from it. Set topology.optimization without reuse.ktable.source.topics,"

@@ -2,7 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Collections2;
 import io.streamwright.control.GeneratedNames;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +17,7 @@ import java.util.Set;
  */
 record StoreOperator(
         String store,
-        StoreRecord record,
+        StateDescription record,
         boolean isUnnamed,
         Optional<String> method,
         Optional<String> structure,

@@ -5,7 +5,7 @@ import io.streamwright.assign.Subscription;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.SinkDefinition;
 import java.util.List;
@@ -71,13 +71,13 @@ record UnusedTopics(Declaration declared, LogFacts facts, PendingWorkCheck pendi
         if (SinkDefinition.readerOf(declared.applicationId(), topic).isPresent()) {
             return false; // it has a check of its own
         }
-        List<StoreRecord> readers = facts.before().values().stream()
+        List<StateDescription> readers = facts.before().values().stream()
                 .filter(store -> store.inputs().containsKey(topic))
                 .toList();
         boolean listsAllTopics = facts.before().values().stream()
                 .anyMatch(store -> !store.isOrphaned() && store.partitioning().isPresent());
         if (listsAllTopics || !readers.isEmpty()) {
-            return !readers.stream().allMatch(StoreRecord::isOrphaned);
+            return !readers.stream().allMatch(StateDescription::isOrphaned);
         }
         return topic.endsWith("-repartition")
                 && !facts.committed().isEmpty()

@@ -3,7 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.Fill;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.store.RowEdits;
 import io.streamwright.topology.RowKind;
@@ -19,19 +19,19 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
      *
      * @param declared the stores of the topology that is starting
      */
-    Map<String, StoreRecord> verify(
-            Map<String, StoreRecord> before,
+    Map<String, StateDescription> verify(
+            Map<String, StateDescription> before,
             Set<String> declared,
             Set<String> existingTopics,
             DeploymentReport report) {
-        Map<String, StoreRecord> waiting = new TreeMap<>();
+        Map<String, StateDescription> waiting = new TreeMap<>();
         for (String store : Sets.union(declared, before.keySet())) {
             String changelog = RowEdits.changelogOf(pending.applicationId(), store);
             if (!existingTopics.contains(changelog)) {
                 continue;
             }
-            StoreRecord edits = before.getOrDefault(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog));
-            StoreRecord table = before.get(store);
+            StateDescription edits = before.getOrDefault(RowEdits.storeOf(store), StateDescription.ofEdits(changelog));
+            StateDescription table = before.get(store);
             if (!edits.isOrphaned() && table != null && !table.hasOwnChangelog() && !mayUse(changelog)) {
                 report.warning(
                         "store " + store + " starts without the rows that a restore has left in topic " + changelog

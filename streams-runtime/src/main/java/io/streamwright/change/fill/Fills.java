@@ -1,7 +1,7 @@
 package io.streamwright.change.fill;
 
 import io.streamwright.control.Fill;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;
@@ -25,7 +25,7 @@ public final class Fills {
     private volatile Optional<LookupWait> lookups = Optional.empty();
     private volatile Set<String> racing = Set.of();
     private volatile AgeLimits ageLimits = AgeLimits.NONE;
-    private volatile Map<String, StoreRecord> recorded = Map.of();
+    private volatile Map<String, StateDescription> recorded = Map.of();
 
     public Fills(Blueprint topology) {
         this.topology = topology;
@@ -49,11 +49,11 @@ public final class Fills {
     }
 
     /** Sets the records of the stores, which note the earlier fills, before any task opens. */
-    public void recorded(Map<String, StoreRecord> stores) {
+    public void recorded(Map<String, StateDescription> stores) {
         recorded = stores;
     }
 
-    public Map<String, StoreRecord> recorded() {
+    public Map<String, StateDescription> recorded() {
         return recorded;
     }
 

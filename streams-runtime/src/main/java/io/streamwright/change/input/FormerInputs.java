@@ -3,7 +3,7 @@ package io.streamwright.change.input;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.control.Note;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.client.SubstituteId;
 import java.util.Collection;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Remembers that a store may have rows which reading its present inputs does not give again. A shadow gets those only from a savepoint.
  *
- * <p>A {@link StoreRecord} notes the ids of its inputs, and the source and time of the last such finding. Another
+ * <p>A {@link StateDescription} notes the ids of its inputs, and the source and time of the last such finding. Another
  * application thus has the same note only from a savepoint that was taken afterwards.
  */
 public final class FormerInputs {
@@ -28,7 +28,7 @@ public final class FormerInputs {
     private FormerInputs() {}
 
     /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams or an earlier release. */
-    public static StoreRecord adopted(StoreRecord store, long nowMs) {
+    public static StateDescription adopted(StateDescription store, long nowMs) {
         return store.noting(ADOPTED, nowMs);
     }
 
@@ -36,11 +36,12 @@ public final class FormerInputs {
      * Returns the {@linkplain #adopted adopted} stores that an original uses, unless the shadow has a savepoint from after their adoption. Their
      * inputs may or may not be all that they have had.
      */
-    public static Set<String> adoptedBeyond(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
+    public static Set<String> adoptedBeyond(
+            Map<String, StateDescription> shadow, Map<String, StateDescription> original) {
         Set<Long> had = shadow.values().stream()
                 .flatMap(store -> store.notes().get(ADOPTED).stream())
                 .collect(Collectors.toSet());
-        Predicate<StoreRecord> isBeyond = store -> InputReaders.areNotedIn(store)
+        Predicate<StateDescription> isBeyond = store -> InputReaders.areNotedIn(store)
                 ? !store.notes().get(ADOPTED).map(had::contains).orElse(true)
                 : store.isStore()
                         && (store.hasOwnChangelog() || store.topic().isEmpty()); // an earlier release still runs it
@@ -49,7 +50,7 @@ public final class FormerInputs {
     }
 
     /** Notes the lasting ones among the ids of a store's inputs. */
-    public static StoreRecord withIds(StoreRecord store, Map<String, Uuid> ids) {
+    public static StateDescription withIds(StateDescription store, Map<String, Uuid> ids) {
         Map<String, Uuid> known = Maps.filterValues(
                 Maps.filterKeys(ids, InputReaders.notedIn(store)::containsKey),
                 id -> !id.equals(Uuid.ZERO_UUID) && !SubstituteId.isSubstitute(id));
@@ -57,7 +58,7 @@ public final class FormerInputs {
     }
 
     /** Returns the next record of a store that keeps its rows. It may have lost an input, or one may have been created again. */
-    public static StoreRecord following(StoreRecord before, StoreRecord next, long nowMs) {
+    public static StateDescription following(StateDescription before, StateDescription next, long nowMs) {
         Set<String> had = neededBy(before, next);
         Set<String> lost = Sets.union(
                 Sets.difference(had, InputReaders.notedIn(next).keySet()),
@@ -66,12 +67,12 @@ public final class FormerInputs {
     }
 
     /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */
-    public static StoreRecord restored(StoreRecord saved, Set<String> replacedInputs, long nowMs) {
+    public static StateDescription restored(StateDescription saved, Set<String> replacedInputs, long nowMs) {
         return noting(saved, Sets.intersection(neededBy(saved, saved), replacedInputs), nowMs);
     }
 
     /** Returns the record of a store that a reset has kept, while its offsets or the stores before it may have changed. */
-    public static StoreRecord keptByReset(StoreRecord store, long nowMs) {
+    public static StateDescription keptByReset(StateDescription store, long nowMs) {
         boolean hasOwnRows = store.hasOwnChangelog()
                 ? !store.holdsEdits()
                 : store.isStore() && store.topic().isEmpty();
@@ -79,16 +80,16 @@ public final class FormerInputs {
     }
 
     /** Returns the record of a store whose inputs are not all on record, for a reason that names their origin. */
-    public static StoreRecord untraced(StoreRecord store, String origin, long nowMs) {
+    public static StateDescription untraced(StateDescription store, String origin, long nowMs) {
         return store.notes().get(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
     }
 
-    private static StoreRecord noting(StoreRecord store, Collection<String> sources, long nowMs) {
+    private static StateDescription noting(StateDescription store, Collection<String> sources, long nowMs) {
         Optional<String> first = sources.stream().sorted().findFirst();
         return first.map(source -> store.noting(LAST, Map.of(source, nowMs))).orElse(store);
     }
 
-    private static Set<String> neededBy(StoreRecord store, StoreRecord later) {
+    private static Set<String> neededBy(StateDescription store, StateDescription later) {
         if (!store.isStore()) { // the changelog of a custom store
             return InputReaders.notedIn(store).keySet();
         }
@@ -97,18 +98,18 @@ public final class FormerInputs {
                 .rowKeySet();
     }
 
-    private static Map<String, Uuid> idsIn(StoreRecord store) {
+    private static Map<String, Uuid> idsIn(StateDescription store) {
         return store.notes().get(IDS).orElse(Map.of());
     }
 
     /** Returns the former inputs of an original's stores that those of a shadow have not had. */
-    public static Set<String> lackedBy(Map<String, StoreRecord> shadow, Map<String, StoreRecord> original) {
+    public static Set<String> lackedBy(Map<String, StateDescription> shadow, Map<String, StateDescription> original) {
         return Sets.difference(notesIn(original), notesIn(shadow)).stream()
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Set<Map.Entry<String, Long>> notesIn(Map<String, StoreRecord> stores) {
+    private static Set<Map.Entry<String, Long>> notesIn(Map<String, StateDescription> stores) {
         return stores.values().stream()
                 .filter(store -> !store.isOrphaned())
                 .flatMap(store -> store.notes().get(LAST).orElse(Map.of()).entrySet().stream())

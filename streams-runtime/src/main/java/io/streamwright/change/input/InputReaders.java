@@ -14,7 +14,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.Note;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.StoreNode;
@@ -33,7 +33,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The stores that depend on each input, with their {@link InputUse}. A {@link StoreRecord} notes them.
+ * The stores that depend on each input, with their {@link InputUse}. A {@link StateDescription} notes them.
  *
  * @param uses by input and store
  */
@@ -69,7 +69,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
      *
      * @param later newer descriptions, which stand in for those without a note
      */
-    public static InputReaders in(Map<String, StoreRecord> stores, Map<String, StoreRecord> later) {
+    public static InputReaders in(Map<String, StateDescription> stores, Map<String, StateDescription> later) {
         Table<String, String, InputUse> uses = TreeBasedTable.create();
         Maps.filterValues(stores, store -> store.isStore() && !store.isOrphaned())
                 .forEach((name, store) -> Stream.of(store, later.getOrDefault(name, store))
@@ -83,25 +83,28 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /** Returns whether an earlier release has described the stores, which shows in the lack of any note. */
-    public static boolean areOfEarlierRelease(Map<String, StoreRecord> stores) {
-        Collection<StoreRecord> inUse =
+    public static boolean areOfEarlierRelease(Map<String, StateDescription> stores) {
+        Collection<StateDescription> inUse =
                 Collections2.filter(stores.values(), store -> store.isStore() && !store.isOrphaned());
         return !inUse.isEmpty() && inUse.stream().noneMatch(InputReaders::areNotedIn);
     }
 
     /** Returns false if an earlier release has described a store. */
-    public static boolean areNotedIn(StoreRecord store) {
+    public static boolean areNotedIn(StateDescription store) {
         return store.notes().get(NOTE).isPresent();
     }
 
     /** Returns the inputs from which a store is computed; none if an earlier release has described it. */
-    public static Map<String, InputUse> notedIn(StoreRecord store) {
+    public static Map<String, InputUse> notedIn(StateDescription store) {
         return store.notes().get(NOTE).orElse(Map.of());
     }
 
     /** Returns a copy with the changelogs that no store describes: custom stores, and all of Kafka Streams. They may need any record. */
     public InputReaders withUndescribed(
-            Collection<String> changelogs, Map<String, StoreRecord> stores, Set<String> inputs, String applicationId) {
+            Collection<String> changelogs,
+            Map<String, StateDescription> stores,
+            Set<String> inputs,
+            String applicationId) {
         Set<String> undescribed = new TreeSet<>(changelogs);
         undescribed.removeAll(DeploymentTopic.engineTopicsOf(applicationId));
         stores.values().stream()
@@ -114,7 +117,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /** Notes the inputs of a store in its record, or in that of its changelog. */
-    public StoreRecord addTo(StoreRecord record, String store) {
+    public StateDescription addTo(StateDescription record, String store) {
         return record.noting(NOTE, uses.column(store));
     }
 
@@ -125,7 +128,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /** Returns the tables that have only the keys of an input, and none from an edit. */
-    public Set<String> tablesKeyedBy(String input, Map<String, StoreRecord> stores) {
+    public Set<String> tablesKeyedBy(String input, Map<String, StateDescription> stores) {
         if (stores.values().stream().anyMatch(store -> store.grown().containsKey(input))) {
             return Set.of(); // a rescale has moved rows away from the partitions of their records
         }
@@ -133,7 +136,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
                 Sets.difference(
                         storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),
                 name -> Optional.ofNullable(stores.get(name))
-                        .flatMap(StoreRecord::partitioning)
+                        .flatMap(StateDescription::partitioning)
                         .filter(rows -> rows.keyedBy().equals(Set.of(input)))
                         .isPresent());
     }

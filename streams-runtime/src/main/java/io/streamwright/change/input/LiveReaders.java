@@ -2,7 +2,7 @@ package io.streamwright.change.input;
 
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.OffsetGap;
@@ -23,13 +23,14 @@ public final class LiveReaders {
 
     private final Tables tables;
     private final TaskLayout layout;
-    private final Map<String, StoreRecord> stores;
+    private final Map<String, StateDescription> stores;
     private final InputReaders readers;
 
     /** Includes those of tables without any store, whose outputs need their deletions too. */
     private final Set<String> inputsOfTables;
 
-    public LiveReaders(Blueprint topology, TaskLayout layout, String applicationId, Map<String, StoreRecord> stores) {
+    public LiveReaders(
+            Blueprint topology, TaskLayout layout, String applicationId, Map<String, StateDescription> stores) {
         this.tables = topology.tables();
         this.layout = layout;
         this.stores = stores;
@@ -72,7 +73,7 @@ public final class LiveReaders {
                 .filter(name ->
                         tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
                 .map(name -> Objects.requireNonNull(stores.get(name)))
-                .filter(StoreRecord::hasOwnChangelog)
+                .filter(StateDescription::hasOwnChangelog)
                 .findFirst()
                 .map(table -> RetainedInput.at(log, new TopicPartition(table.topic(), input.partition()), 0))
                 .flatMap(changelog -> KeyIndex.ofRowsIn(changelog, MAX_CHANGELOG_RECORDS))
@@ -83,7 +84,7 @@ public final class LiveReaders {
     /** Returns the offset from which records replace rows that no restore has handed to the task. */
     private long firstUnsupplied(OffsetGap.Load load, int partition, LogClient log) {
         var offset = new LongAccumulator(Math::max, load.endOffset());
-        StoreRecord edits = stores.get(RowEdits.storeOf(load.store()));
+        StateDescription edits = stores.get(RowEdits.storeOf(load.store()));
         if (edits != null && !edits.isOrphaned()) {
             RetainedInput.at(log, new TopicPartition(edits.topic(), partition), 0)
                     .scan(0, Long.MAX_VALUE, entry -> {

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.Note;
-import io.streamwright.control.StoreRecord;
+import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * Something that a node reads at its present value, however old its input is. A store behind such a node can differ between two
  * applications with the same offsets.
  *
- * <p>A {@link StoreRecord} notes the names of the constants. Global tables need no note, since any node can read them.
+ * <p>A {@link StateDescription} notes the names of the constants. Global tables need no note, since any node can read them.
  */
 public enum PresentValue {
     PATTERN("the topics that a pattern matches"),
@@ -43,13 +43,13 @@ public enum PresentValue {
     }
 
     /** Returns the stores in use that depend on it. Earlier releases noted none. */
-    public Set<String> storesIn(Map<String, StoreRecord> records) {
+    public Set<String> storesIn(Map<String, StateDescription> records) {
         return new TreeSet<>(Maps.filterValues(
                         records, store -> !store.isOrphaned() && notedIn(store).contains(this))
                 .keySet());
     }
 
-    private static Set<PresentValue> notedIn(StoreRecord store) {
+    private static Set<PresentValue> notedIn(StateDescription store) {
         return store.notes().get(NOTE).orElse(Set.of());
     }
 
@@ -59,8 +59,8 @@ public enum PresentValue {
      * @param inherited earlier records whose notes still apply
      */
     public static void addTo(
-            Map<String, StoreRecord> records,
-            Map<String, StoreRecord> inherited,
+            Map<String, StateDescription> records,
+            Map<String, StateDescription> inherited,
             Blueprint topology,
             TaskLayout layout,
             String applicationId) {
@@ -73,7 +73,7 @@ public enum PresentValue {
         for (StoreNode store : topology.stores().values()) {
             String name = store.changelog()
                     .filter(topic -> topic.internal() && !records.containsKey(store.name()))
-                    .map(topic -> StoreRecord.nameOfTopic(applicationId, topic.resolve(applicationId)))
+                    .map(topic -> StateDescription.nameOfTopic(applicationId, topic.resolve(applicationId)))
                     .orElse(store.name());
             // A join's own buffer holds records from before the lookup.
             Set<String> upstream = Sets.difference(paths.nodesOf(store), store.processors());

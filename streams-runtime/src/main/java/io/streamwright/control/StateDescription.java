@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes what the checks of later starts and of commands need beyond that
  * @param isOrphaned whether the application has since run without the store
  */
-public record StoreRecord(
+public record StateDescription(
         String shape,
         String topic,
         String topicId,
@@ -62,7 +62,7 @@ public record StoreRecord(
     private static final String EDITS = "forwarded edits";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
-    public StoreRecord {
+    public StateDescription {
         inputs = ImmutableSortedMap.copyOf(inputs);
         sources = ImmutableSortedSet.copyOf(sources);
         outputs = ImmutableSortedSet.copyOf(outputs);
@@ -72,7 +72,7 @@ public record StoreRecord(
     /**
      * Describes a repartition topic, or the changelog of a custom store. Earlier releases take it for an orphaned store.
      */
-    public static StoreRecord ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
+    public static StateDescription ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
         return isInput
                 ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()), Optional.of(partitioning))
                 : withoutOperator(CHANGELOG, topic.name(), Map.of(), Optional.of(partitioning));
@@ -84,13 +84,13 @@ public record StoreRecord(
     }
 
     /** Describes a repartition topic of which an earlier release kept no record. */
-    public static StoreRecord ofUnrecordedTopic() {
+    public static StateDescription ofUnrecordedTopic() {
         return withoutOperator(REPARTITION, "", Map.of(), Optional.empty());
     }
 
     /** Returns an entry with notes about the tasks of some inputs. Earlier releases take it for an orphaned topic, and remove it. */
-    static StoreRecord ofNotes(Map<String, Integer> inputs, Notes notes) {
-        return new StoreRecord(
+    static StateDescription ofNotes(Map<String, Integer> inputs, Notes notes) {
+        return new StateDescription(
                 CHANGELOG,
                 "",
                 "",
@@ -112,7 +112,7 @@ public record StoreRecord(
     }
 
     /** Describes a key-value store that no topology has used yet. */
-    public static StoreRecord ofNewStore(String changelog) {
+    public static StateDescription ofNewStore(String changelog) {
         return withoutOperator(StoreRole.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
     }
 
@@ -120,7 +120,7 @@ public record StoreRecord(
      * Describes a store of {@link io.streamwright.store.RowEdits}. Earlier releases take it for the buffer of a removed {@code suppress}, and
      * refuse to start while it has rows.
      */
-    public static StoreRecord ofEdits(String changelog) {
+    public static StateDescription ofEdits(String changelog) {
         return withoutOperator(
                 EDITS,
                 changelog,
@@ -138,9 +138,9 @@ public record StoreRecord(
                         true)));
     }
 
-    private static StoreRecord withoutOperator(
+    private static StateDescription withoutOperator(
             String shape, String topic, Map<String, Integer> inputs, Optional<Partitioning> partitioning) {
-        return new StoreRecord(
+        return new StateDescription(
                 shape,
                 topic,
                 "",
@@ -161,9 +161,9 @@ public record StoreRecord(
      *
      * @throws IllegalArgumentException if it is malformed
      */
-    public static StoreRecord fromBytes(byte[] bytes) {
+    public static StateDescription fromBytes(byte[] bytes) {
         Map<String, String> fields = fieldsOf(new String(bytes, StandardCharsets.UTF_8));
-        return new StoreRecord(
+        return new StateDescription(
                 required(fields, "shape"),
                 required(fields, "topic"),
                 required(fields, "topic.id"),
@@ -240,8 +240,8 @@ public record StoreRecord(
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
-    public <T> StoreRecord noting(Note<T> note, T value) {
-        return new StoreRecord(
+    public <T> StateDescription noting(Note<T> note, T value) {
+        return new StateDescription(
                 shape,
                 topic,
                 topicId,
@@ -258,26 +258,26 @@ public record StoreRecord(
     }
 
     /** Returns this record with another's value of a note, if that has one. */
-    public <T> StoreRecord keeping(Note<T> note, StoreRecord other) {
+    public <T> StateDescription keeping(Note<T> note, StateDescription other) {
         return other.notes.get(note).map(value -> noting(note, value)).orElse(this);
     }
 
-    public StoreRecord orphaned() {
+    public StateDescription orphaned() {
         return with(topic, inputs, serdes, grown, true);
     }
 
     /** Returns this record with its serdes, and with the history of the record that it replaces. */
-    public StoreRecord following(@Nullable StoreRecord before, RecordedSerdes changed) {
+    public StateDescription following(@Nullable StateDescription before, RecordedSerdes changed) {
         return with(topic, inputs, changed, before == null ? grown : before.grown, isOrphaned);
     }
 
     /** Returns the record for the store after keys or values were converted, which may have changed their type. */
-    public StoreRecord converted(Predicate<String> isConverted) {
+    public StateDescription converted(Predicate<String> isConverted) {
         return following(this, serdes.withoutTypes(isConverted));
     }
 
     /** Returns the record for the store after its rows were moved to a changelog with other partitions. */
-    public StoreRecord rescaled(String changelog, ToIntFunction<String> newCount, Set<String> hashedInputs) {
+    public StateDescription rescaled(String changelog, ToIntFunction<String> newCount, Set<String> hashedInputs) {
         Map<String, Integer> counts = Maps.toMap(inputs.keySet(), newCount::applyAsInt);
         Map<String, Boolean> all = new HashMap<>(grown);
         Maps.difference(inputs, counts)
@@ -288,13 +288,13 @@ public record StoreRecord(
     }
 
     /** Replaces the parts that change during a store's life. */
-    private StoreRecord with(
+    private StateDescription with(
             String newTopic,
             Map<String, Integer> newInputs,
             RecordedSerdes newSerdes,
             Map<String, Boolean> newGrown,
             boolean orphaned) {
-        return new StoreRecord(
+        return new StateDescription(
                 shape,
                 newTopic,
                 topicId,
@@ -311,10 +311,10 @@ public record StoreRecord(
     }
 
     /** Returns the record for a copy of the store, whose internal topics are new and may have other names. */
-    public StoreRecord copied(UnaryOperator<String> newName) {
+    public StateDescription copied(UnaryOperator<String> newName) {
 
         Set<String> newOutputs = outputs.stream().map(newName).collect(Collectors.toSet());
-        return new StoreRecord(
+        return new StateDescription(
                 shape,
                 newName.apply(topic),
                 "",
