@@ -1,11 +1,11 @@
 package io.streamwright.drain;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.DrainRun;
 import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.RunningInstances;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
 import io.streamwright.log.LogProvider;
@@ -74,7 +74,7 @@ public final class ApplicationDrain {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout of a drain must be positive: " + timeout);
         }
-        try (StoppedApplication application = open("drained");
+        try (ApplicationLog application = open("drained");
                 var instances = new RunningInstances(application, time, settings.topicSettings())) {
             requireRunning(application);
             instances.requireOwn("drained");
@@ -94,7 +94,7 @@ public final class ApplicationDrain {
         }
     }
 
-    private void requireRunning(StoppedApplication application) {
+    private void requireRunning(ApplicationLog application) {
         if (application.isRunning()) {
             return;
         }
@@ -111,7 +111,7 @@ public final class ApplicationDrain {
      * @throws IllegalArgumentException if no such application has run
      */
     public boolean resume() {
-        try (StoppedApplication application = open("resumed");
+        try (ApplicationLog application = open("resumed");
                 var instances = new RunningInstances(application, CommandTime.SYSTEM, settings.topicSettings())) {
             KnownIds.require(application, settings.bootstrapServers(), "resumed");
             application.requireWholeState();
@@ -121,14 +121,14 @@ public final class ApplicationDrain {
         }
     }
 
-    private static boolean isDrained(StoppedApplication application, RunningInstances instances) {
+    private static boolean isDrained(ApplicationLog application, RunningInstances instances) {
         imageOf(application); // the writer would fence a running switch
         var unused = instances.writer(); // decides the last transaction of a command that was killed
         return imageOf(application).drain().isPresent();
     }
 
     /** Refuses an application whose drain only a switch may end. */
-    private static DeploymentImage imageOf(StoppedApplication application) {
+    private static DeploymentImage imageOf(ApplicationLog application) {
         DeploymentImage image = application.readImage();
         if (image.cutFor(application.id()).isPresent()) {
             application.requireNoSwitch();
@@ -136,10 +136,10 @@ public final class ApplicationDrain {
         return image;
     }
 
-    private StoppedApplication open(String participle) {
+    private ApplicationLog open(String participle) {
         if (provider.isEmpty()) {
-            StoppedApplication.requireLog(settings, participle);
+            ApplicationLog.requireLog(settings, participle);
         }
-        return StoppedApplication.openEvenIfRunning(settings, provider.orElseGet(Logs::installed));
+        return ApplicationLog.openEvenIfRunning(settings, provider.orElseGet(Logs::installed));
     }
 }

@@ -8,11 +8,11 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.replay.DigestTable;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
@@ -138,7 +138,7 @@ public final class DeadLetterQueue {
     public static DeadLetterQueue of(Map<?, ?> settings) {
         var config = new StreamsConfig(settings);
         BiFunction<String, Map<String, ?>, LogClient> existing = (address, clients) -> {
-            StoppedApplication.requireLog(config, "found");
+            ApplicationLog.requireLog(config, "found");
             return Logs.open(address, clients);
         };
         return new DeadLetterQueue(config, existing, LOG::info, LOG::warn, Set.of());
@@ -166,7 +166,7 @@ public final class DeadLetterQueue {
 
     /** Passes all dead letters to a visitor, partition by partition. The application may run, or be retired. */
     public void forEach(Consumer<DeadLetter> visitor) {
-        try (StoppedApplication application = open().acceptingRetired(true)) {
+        try (ApplicationLog application = open().acceptingRetired(true)) {
             application.noteOnRole().ifPresent(progress);
             var scan = new DeadLetterScan(
                     application,
@@ -185,7 +185,7 @@ public final class DeadLetterQueue {
 
     /** Returns how many records {@link #replay} would write, with its checks and warnings. */
     public long countReplayable(Predicate<DeadLetter> filter) {
-        try (StoppedApplication application = open()) {
+        try (ApplicationLog application = open()) {
             application.requireWholeState();
             return check(
                             application,
@@ -206,7 +206,7 @@ public final class DeadLetterQueue {
      * @throws UnknownTopicOrPartitionException if the application does not read the partition of one; nothing was written
      */
     public long replay(Predicate<DeadLetter> filter) {
-        try (StoppedApplication application = open()) {
+        try (ApplicationLog application = open()) {
             // The writer would fence a running reset or restore.
             application.requireWholeState();
             // Opening the writer decides the last transaction of any other replay, so it precedes reading its entries.
@@ -215,14 +215,14 @@ public final class DeadLetterQueue {
                 return replay(application, writer, filter);
             }
         } catch (ApiException failure) {
-            throw StoppedApplication.explainIfFenced(
+            throw ApplicationLog.explainIfFenced(
                     failure,
                     "the replay has stopped, because another command has begun for this application."
                             + " Run it again afterwards; no record is replayed twice");
         }
     }
 
-    private long replay(StoppedApplication application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
+    private long replay(ApplicationLog application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
         var scan = new DeadLetterScan(
                 application,
                 application.writtenFor(topic, settings),
@@ -284,7 +284,7 @@ public final class DeadLetterQueue {
 
     /** Returns the partitions of the records to replay. */
     private Multiset<TopicPartition> check(
-            StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
+            ApplicationLog application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
         var check = new Preflight(application, accepted, IllegalArgumentException::new);
         Set<TopicPartition> read = application.offsets().keySet();
         Set<String> ofStores = new TreeSet<>();
@@ -361,9 +361,9 @@ public final class DeadLetterQueue {
     }
 
     /** Omits the application id, which would claim the directory of an embedded log. */
-    private StoppedApplication open() {
+    private ApplicationLog open() {
 
-        return StoppedApplication.open(
+        return ApplicationLog.open(
                 settings,
                 (address, clients) -> logs.apply(
                         address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
@@ -395,7 +395,7 @@ public final class DeadLetterQueue {
         void commit() {
             writer.begin();
             replays.forEach(this::append);
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
             written += replays.size();
             replays.clear();
             bytes = 0;

@@ -7,10 +7,10 @@ import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.streamwright.bytes.HeapShare;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.ReplayLedger;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.replay.DigestTable;
@@ -71,7 +71,7 @@ final class DeadLetterScan {
     private static final int ROW_OVERHEAD_BYTES = 800;
     private static final List<Status> STATUSES = List.of(Status.values());
 
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final Map<TopicPartition, Long> ends;
     private final ReplayLedger ledger;
     private final String scannedTopic;
@@ -112,7 +112,7 @@ final class DeadLetterScan {
      *
      * @param isExact whether to wait for the open transactions of tasks, which can hide earlier replays
      */
-    DeadLetterScan(StoppedApplication application, String topic, boolean acceptsUnordered, boolean isExact) {
+    DeadLetterScan(ApplicationLog application, String topic, boolean acceptsUnordered, boolean isExact) {
         this.scannedTopic = topic;
         Set<TopicPartition> partitions = application.partitionsOf(Set.of(topic));
         if (partitions.isEmpty()) {

@@ -2,9 +2,9 @@ package io.streamwright.reset;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.ReplayLedger;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.Logs;
@@ -94,7 +94,7 @@ public final class ApplicationReset {
      *     known ids
      */
     public void requireKnownApplication() {
-        try (StoppedApplication application = open()) {
+        try (ApplicationLog application = open()) {
             KnownIds.require(application, settings.bootstrapServers(), "reset");
         }
     }
@@ -109,12 +109,12 @@ public final class ApplicationReset {
      * @throws org.apache.kafka.common.errors.AuthorizationException if an ACL is missing
      */
     public ResetPlan plan() {
-        try (StoppedApplication application = open()) {
+        try (ApplicationLog application = open()) {
             return plan(application);
         }
     }
 
-    ResetPlan plan(StoppedApplication application) {
+    ResetPlan plan(ApplicationLog application) {
         return new Reset(application, settings, options).plan();
     }
 
@@ -131,12 +131,12 @@ public final class ApplicationReset {
      * @throws org.apache.kafka.common.errors.AuthorizationException if an ACL is missing
      */
     public ResetPlan run() {
-        try (StoppedApplication application = open()) {
+        try (ApplicationLog application = open()) {
             return run(application);
         }
     }
 
-    ResetPlan run(StoppedApplication application) {
+    ResetPlan run(ApplicationLog application) {
         try (GroupMembership membership = application.join("reset");
                 TransactionalWriter writer = application.openWriter()) {
             application.awaitTransactions(Sets.intersection(
@@ -148,7 +148,7 @@ public final class ApplicationReset {
             reset.run(writer, membership);
             return reset.plan();
         } catch (ApiException failure) {
-            throw StoppedApplication.explainIfFenced(
+            throw ApplicationLog.explainIfFenced(
                     failure,
                     "the reset of application " + application.id()
                             + " has stopped, because another command has begun. It may have deleted state without moving the"
@@ -156,8 +156,8 @@ public final class ApplicationReset {
         }
     }
 
-    private StoppedApplication open() {
-        StoppedApplication.requireLog(settings, "reset");
-        return StoppedApplication.open(settings, Logs::open);
+    private ApplicationLog open() {
+        ApplicationLog.requireLog(settings, "reset");
+        return ApplicationLog.open(settings, Logs::open);
     }
 }

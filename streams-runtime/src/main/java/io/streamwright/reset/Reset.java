@@ -10,13 +10,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.InputCheck;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.ReplayLedger;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.command.TopicTrial;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.replay.ReplayQueue;
@@ -55,7 +55,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** One reset that has passed its checks. Confined to one thread. */
 final class Reset {
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final ResetOptions options;
     private final Preflight check;
     private final Inventory inventory;
@@ -70,7 +70,7 @@ final class Reset {
     private final ResetPlan plan;
 
     /** Makes all checks, and changes nothing. */
-    Reset(StoppedApplication application, StreamsConfig settings, ResetOptions options) {
+    Reset(ApplicationLog application, StreamsConfig settings, ResetOptions options) {
         this.application = application;
         this.options = options;
         this.check = new Preflight(application, options.accepted(), IllegalArgumentException::new);
@@ -219,7 +219,7 @@ final class Reset {
         writer.begin();
         queued.forEach(id -> writer.append(
                 replays.partition(), Clock.system().nowMs(), id.asBytes(), withdrawn, LogRecord.NO_HEADERS));
-        StoppedApplication.commit(writer);
+        ApplicationLog.commit(writer);
     }
 
     private void requireExisting(Set<String> named) {

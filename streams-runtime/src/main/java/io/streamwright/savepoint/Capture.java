@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
@@ -45,7 +45,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
 
     /** Checks the ACLs, and waits for the transactions of a crashed instance. The caller has joined the group. */
     static Inventory prepare(Preflight check) {
-        StoppedApplication application = check.application();
+        ApplicationLog application = check.application();
         Inventory inventory = Inventory.take(check, Set.of());
         inventory.needToSave();
         check.conclude();
@@ -58,7 +58,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
 
     /** Saves the state of a stopped application, or for a quick check all but the rows of the stores. */
     Manifest run(boolean withRows) {
-        StoppedApplication application = inventory.application();
+        ApplicationLog application = inventory.application();
         LogTopics topics = application.log().topics();
         Set<TopicPartition> inputs = partitionsOf(Role.INPUT);
         Set<TopicPartition> internal = partitionsOf(Role.REPARTITION, Role.CHANGELOG);
@@ -81,7 +81,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     }
 
     private Map<String, Role> roles() {
-        StoppedApplication application = inventory.application();
+        ApplicationLog application = inventory.application();
         String id = application.id();
         OwnTopics own = inventory.own();
         Map<String, StateDescription> deployment = inventory.deployment().stores();

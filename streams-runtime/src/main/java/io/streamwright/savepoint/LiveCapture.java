@@ -8,11 +8,11 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.RunningInstances;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.GroupReading;
 import io.streamwright.control.Origin;
 import io.streamwright.control.OutputEnds;
@@ -67,7 +67,7 @@ final class LiveCapture {
     private static final long PAUSED_POLL_MS = 30;
     private static final long RUNNING_POLL_MS = 200;
 
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final LogTopics topics;
     private final RunningInstances instances;
     private final Set<String> configuredOutputs;
@@ -111,7 +111,7 @@ final class LiveCapture {
     }
 
     LiveCapture(
-            StoppedApplication application,
+            ApplicationLog application,
             StreamsConfig settings,
             RunningInstances instances,
             DraftDirectory draft,

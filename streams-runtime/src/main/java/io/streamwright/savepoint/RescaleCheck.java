@@ -3,9 +3,9 @@ package io.streamwright.savepoint;
 import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogTopics;
@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds what would make results wrong after a rescale, or harm other applications. It changes nothing. */
-record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, StoppedApplication target) {
+record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, ApplicationLog target) {
     /** Reports all findings at once, or returns the warnings. It needs only the offsets of the manifest, and none of its rows. */
     List<String> run() {
         var check = new Preflight(target, rescaling.accepted, SavepointException::new);

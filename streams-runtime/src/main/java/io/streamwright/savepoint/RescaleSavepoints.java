@@ -2,7 +2,7 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.RepairMark;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** The numbered savepoints that the rescales of an application leave in a directory. */
-record RescaleSavepoints(Path directory, StoppedApplication application) {
+record RescaleSavepoints(Path directory, ApplicationLog application) {
     Path next() {
         return numbered(lastNumber() + 1);
     }

@@ -1,8 +1,8 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Repair;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -47,7 +47,7 @@ record Restore(
         Path directory,
         Manifest manifest,
         RestorePlan plan,
-        StoppedApplication target,
+        ApplicationLog target,
         RestoredTopics created,
         RestoredOutputs outputs,
         Consumer<String> progress) {
@@ -191,7 +191,7 @@ record Restore(
         writer.begin();
         records.accept(record -> {
             if (openBytes.get() >= TRANSACTION_BYTES) {
-                StoppedApplication.commit(writer);
+                ApplicationLog.commit(writer);
                 writer.begin();
                 openBytes.set(0);
             }
@@ -201,7 +201,7 @@ record Restore(
                 progress.accept("writing " + partition + ": record " + count + " of " + maxCount);
             }
         });
-        return StoppedApplication.commit(writer).nextOffsets().getOrDefault(partition, 0L);
+        return ApplicationLog.commit(writer).nextOffsets().getOrDefault(partition, 0L);
     }
 
     static long sizeOf(LogRecord record) {

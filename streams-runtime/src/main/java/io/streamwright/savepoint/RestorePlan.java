@@ -11,6 +11,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.InputCheck;
 import io.streamwright.change.command.Inventory;
@@ -19,7 +20,6 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.ReplayLedger;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.Copies;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
@@ -76,12 +76,12 @@ final class RestorePlan {
     final SavedInputs retained;
 
     private final Preflight check;
-    private final StoppedApplication target;
+    private final ApplicationLog target;
     private final LogTopics topics;
     private final RestoreOptions options;
     private boolean isSameLog;
 
-    RestorePlan(Savepoint savepoint, StoppedApplication target, RestoreOptions options, StreamsConfig settings) {
+    RestorePlan(Savepoint savepoint, ApplicationLog target, RestoreOptions options, StreamsConfig settings) {
 
         this.target = target;
         this.topics = target.log().topics();

@@ -5,8 +5,8 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoredOutputs implements AutoCloseable {
     private final Savepoint savepoint;
     private final RestorePlan plan;
-    private final StoppedApplication target;
+    private final ApplicationLog target;
     private final Deployment before;
     private final Map<String, StateDescription> formerStores;
     private final Map<String, StateDescription> savedStores;

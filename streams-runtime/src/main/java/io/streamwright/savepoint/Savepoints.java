@@ -2,6 +2,7 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
@@ -9,7 +10,6 @@ import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
 import io.streamwright.change.command.RunningInstances;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.OutputEnds;
@@ -96,10 +96,10 @@ public final class Savepoints {
 
     Savepoint create(Path directory, CommandTime time) {
         if (provider.isEmpty()) {
-            StoppedApplication.requireLog(settings, "saved");
+            ApplicationLog.requireLog(settings, "saved");
         }
         try (var draft = new DraftDirectory(directory);
-                StoppedApplication application = StoppedApplication.openEvenIfRunning(
+                ApplicationLog application = ApplicationLog.openEvenIfRunning(
                                 settings, provider.orElseGet(Logs::installed))
                         .acceptingRetired(savesRetired)) {
             if (savesRetired) {
@@ -114,7 +114,7 @@ public final class Savepoints {
         }
     }
 
-    private static void refuseIfClearedUp(StoppedApplication application) {
+    private static void refuseIfClearedUp(ApplicationLog application) {
         DeploymentImage image = application.readImage();
         Set<String> internal = image.deployment()
                 .topics()
@@ -127,7 +127,7 @@ public final class Savepoints {
         }
     }
 
-    private Manifest saveStopped(StoppedApplication application, DraftDirectory draft) {
+    private Manifest saveStopped(ApplicationLog application, DraftDirectory draft) {
         try (TransactionalWriter writer = writerIfAllowed(application)) {
             Inventory inventory = Capture.prepare(new Preflight(application, Set.of(), SavepointException::new));
             Manifest manifest = new Capture(inventory, draft, progress).run(true);
@@ -136,7 +136,7 @@ public final class Savepoints {
         }
     }
 
-    private Manifest saveRunning(StoppedApplication application, DraftDirectory draft, CommandTime time) {
+    private Manifest saveRunning(ApplicationLog application, DraftDirectory draft, CommandTime time) {
         try (var instances = new RunningInstances(application, time, settings.topicSettings());
                 var copy = new TopicCopy(application.log(), draft, time.clock(), progress)) {
             var capture = new LiveCapture(application, settings, instances, draft, copy, time, progress);
@@ -162,7 +162,7 @@ public final class Savepoints {
         boolean isMissing = provider.isEmpty() && !Logs.mayExist(address);
         if (isMissing || options.isDryRun) {
             // An empty log stands in for a missing one, so that a refusal leaves no directory behind.
-            try (StoppedApplication target = open(isMissing ? "memory:instead of " + address : address)) {
+            try (ApplicationLog target = open(isMissing ? "memory:instead of " + address : address)) {
                 List<String> changes = restore(
                         identified(savepoint, target), options, target, RepairMark.Command.RESTORE, Changes.NONE);
                 if (options.isDryRun) {
@@ -170,7 +170,7 @@ public final class Savepoints {
                 }
             }
         }
-        try (StoppedApplication target = open(address);
+        try (ApplicationLog target = open(address);
                 GroupMembership membership = target.join("restored");
                 TransactionalWriter writer = target.openWriter()) {
             target.awaitTransactions(Sets.intersection(
@@ -187,7 +187,7 @@ public final class Savepoints {
     }
 
     /** Where topic ids cannot be compared, the inputs are the saved ones only if the log's history has the savepoint. */
-    private static Savepoint identified(Savepoint savepoint, StoppedApplication target) {
+    private static Savepoint identified(Savepoint savepoint, ApplicationLog target) {
         Manifest manifest = savepoint.manifest;
         LogTopics topics = target.log().topics();
         Set<String> listed = topics.names();
@@ -209,7 +209,7 @@ public final class Savepoints {
     private List<String> restore(
             Savepoint savepoint,
             RestoreOptions options,
-            StoppedApplication target,
+            ApplicationLog target,
             RepairMark.Command command,
             Changes changes) {
         Optional<RescaleCheck> check =
@@ -234,7 +234,7 @@ public final class Savepoints {
     }
 
     /** Returns the check that a rescale has passed; empty if no topic would change. */
-    private static Optional<RescaleCheck> check(Manifest manifest, Rescaling rescaling, StoppedApplication target) {
+    private static Optional<RescaleCheck> check(Manifest manifest, Rescaling rescaling, ApplicationLog target) {
         var check = new RescaleCheck(manifest, new TopicGrowth(manifest, rescaling), rescaling, target);
         if (check.growth().changesNothing()) {
             return Optional.empty();
@@ -246,7 +246,7 @@ public final class Savepoints {
     private List<String> apply(
             Savepoint savepoint,
             RestoreOptions options,
-            StoppedApplication target,
+            ApplicationLog target,
             RepairMark.Command command,
             Consumer<Restore> action) {
         var plan = new RestorePlan(savepoint, target, options, settings);
@@ -275,12 +275,12 @@ public final class Savepoints {
 
     private List<String> rescale(Rescaling rescaling, Path directory, boolean isDryRun) {
         if (provider.isEmpty()) {
-            StoppedApplication.requireLog(settings, "rescaled");
+            ApplicationLog.requireLog(settings, "rescaled");
         }
         // It reads no input again.
         RestoreOptions options =
                 RestoreOptions.defaults().overwriting().acceptingReplayed().rescaled(rescaling);
-        try (StoppedApplication target = open(settings.bootstrapServers())) {
+        try (ApplicationLog target = open(settings.bootstrapServers())) {
             KnownIds.require(target, settings.bootstrapServers(), "rescaled");
             var saved = new RescaleSavepoints(directory, target);
             try (GroupMembership membership = target.join("rescaled");
@@ -328,7 +328,7 @@ public final class Savepoints {
     }
 
     /** A savepoint needs only the ACLs to read. */
-    private static @Nullable TransactionalWriter writerIfAllowed(StoppedApplication application) {
+    private static @Nullable TransactionalWriter writerIfAllowed(ApplicationLog application) {
         try {
             return application.openWriter();
         } catch (AuthorizationException refused) {
@@ -340,7 +340,7 @@ public final class Savepoints {
     private void noteInHistory(
             Manifest manifest,
             Optional<OutputEnds> ifRunning,
-            StoppedApplication application,
+            ApplicationLog application,
             @Nullable TransactionalWriter writer) {
         if (writer != null) {
             try {
@@ -356,8 +356,8 @@ public final class Savepoints {
         }
     }
 
-    private StoppedApplication open(String address) {
-        return StoppedApplication.open(
+    private ApplicationLog open(String address) {
+        return ApplicationLog.open(
                 settings,
                 (configured, clients) ->
                         provider.isPresent() ? provider.get().open(address, clients) : Logs.open(address, clients));

@@ -3,10 +3,10 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
@@ -173,7 +173,7 @@ final class ShadowRestore {
             ShadowRecord.createTopic(names, creation);
             writer.begin();
             check.application().deploymentTopic().append(writer, List.of(new Entry.Live()));
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
         }
         if (!isShadow) {
             return;
@@ -201,7 +201,7 @@ final class ShadowRestore {
                         ends,
                         movedInputs)
                 .appendTo(writer, names, Clock.system().nowMs());
-        StoppedApplication.commit(writer);
+        ApplicationLog.commit(writer);
     }
 
     /**

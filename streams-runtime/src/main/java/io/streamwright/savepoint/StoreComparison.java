@@ -1,7 +1,7 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
@@ -124,7 +124,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
     }
 
     private void scan(TopicPartition partition, long fromOffset, Consumer<LogRecord> visitor) {
-        StoppedApplication target = plan.inventory.application();
+        ApplicationLog target = plan.inventory.application();
         if (!partition.topic().isEmpty()
                 && target.partitionsOf(Set.of(partition.topic())).contains(partition)) {
             long endOffset = Objects.requireNonNull(

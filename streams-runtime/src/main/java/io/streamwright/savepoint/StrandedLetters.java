@@ -3,7 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.Builds;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Reports the dead letters that a restore leaves behind. Only the id that has written one can replay it, and only on that log. */
-record StrandedLetters(Manifest manifest, StoppedApplication target, boolean isSameLog) {
+record StrandedLetters(Manifest manifest, ApplicationLog target, boolean isSameLog) {
     /** Returns nothing if there are none. It is a warning only if the command's settings name a dead letter topic. */
     Optional<String> lineFor(StreamsConfig settings) {
         String topic = settings.deadLetterQueueTopic();

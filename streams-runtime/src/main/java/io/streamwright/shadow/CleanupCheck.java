@@ -1,11 +1,11 @@
 package io.streamwright.shadow;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Cut;
 import io.streamwright.control.DeploymentImage;
@@ -54,7 +54,7 @@ record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
     }
 
     private Leftovers ofShadow(Inventory shadow) {
-        StoppedApplication application = shadow.application();
+        ApplicationLog application = shadow.application();
         Optional<String> original = originalOf(shadow);
         Set<String> needed = new HashSet<>();
         // It may run on Kafka Streams, or be hidden from this user.
@@ -142,7 +142,7 @@ record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
     }
 
     private static Optional<String> originalOf(Inventory inventory) {
-        StoppedApplication application = inventory.application();
+        ApplicationLog application = inventory.application();
         return ShadowRecord.read(application.log(), new ShadowTopics(application.id()))
                 .map(ShadowRecord::original)
                 .filter(id -> !id.isEmpty());
@@ -150,7 +150,7 @@ record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
 
     /** Requires the ACLs without which the role is unknown. The remedy may be empty. */
     private Inventory inventoryOf(String id, User user, String remedy) {
-        var check = new Preflight(new StoppedApplication(id, user.log()), accepted, IllegalArgumentException::new);
+        var check = new Preflight(new ApplicationLog(id, user.log()), accepted, IllegalArgumentException::new);
         check.need(DeploymentTopic.nameFor(id), AclOperation.READ);
         check.needGroup();
         if (!check.missingAcls().isEmpty() && !remedy.isEmpty()) {

@@ -3,10 +3,10 @@ package io.streamwright.shadow;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
@@ -38,7 +38,7 @@ final class LagWait {
     /** Exceeds the default commit interval of Kafka Streams under {@code at_least_once}. */
     private static final long MAX_COMMIT_DELAY_MS = 35_000;
 
-    private final StoppedApplication shadow;
+    private final ApplicationLog shadow;
     private final LogTopics topics;
     private final ShadowTopics names;
     private final ShadowRecord record;
@@ -50,7 +50,7 @@ final class LagWait {
 
     private long reportedMs;
 
-    LagWait(StoppedApplication shadow, ShadowRecord record, CommandTime time, Consumer<String> progress) {
+    LagWait(ApplicationLog shadow, ShadowRecord record, CommandTime time, Consumer<String> progress) {
         this.shadow = shadow;
         this.topics = shadow.log().topics();
         this.names = new ShadowTopics(shadow.id());

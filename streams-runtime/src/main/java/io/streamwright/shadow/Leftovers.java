@@ -2,8 +2,8 @@ package io.streamwright.shadow;
 
 import com.google.common.collect.Sets;
 import io.streamwright.assign.Subscription;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Inventory;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
@@ -40,7 +40,7 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class Leftovers {
     private final Inventory inventory;
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final LogTopics topics;
     private final ShadowTopics names;
     private final Set<String> listed;
@@ -217,7 +217,7 @@ final class Leftovers {
         try (TransactionalWriter writer = application.openWriter()) {
             writer.begin();
             record.appendTo(writer, names, Clock.system().nowMs());
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
         }
         if (topics.hasMembers(names.id())) {
             throw new GroupNotEmptyException(

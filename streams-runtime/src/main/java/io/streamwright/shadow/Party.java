@@ -3,10 +3,10 @@ package io.streamwright.shadow;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.DrainRun;
 import io.streamwright.change.command.RunningInstances;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.deploy.AcceptedChanges;
 import io.streamwright.control.Cut;
 import io.streamwright.control.Deployment;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Party implements AutoCloseable {
     private static final long POLL_MS = 100;
 
-    final StoppedApplication application;
+    final ApplicationLog application;
     final RunningInstances instances;
     final Optional<String> deadLetterTopic;
 
@@ -45,7 +45,7 @@ final class Party implements AutoCloseable {
     private final Supplier<DrainRun> drain;
 
     Party(
-            StoppedApplication application,
+            ApplicationLog application,
             StreamsConfig settings,
             LogProvider logs,
             CommandTime time,

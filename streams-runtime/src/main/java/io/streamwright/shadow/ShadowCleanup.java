@@ -1,7 +1,7 @@
 package io.streamwright.shadow;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import java.util.ArrayList;
@@ -102,11 +102,11 @@ public final class ShadowCleanup {
 
     private List<String> use(Function<Leftovers, List<String>> action) {
         if (provider.isEmpty()) {
-            StoppedApplication.requireLog(settings, "cleared up");
+            ApplicationLog.requireLog(settings, "cleared up");
         }
         LogProvider logs = provider.orElseGet(Logs::installed);
-        try (StoppedApplication selected = StoppedApplication.openEvenIfRunning(settings, logs);
-                StoppedApplication other = StoppedApplication.openEvenIfRunning(ofOriginal, logs)) {
+        try (ApplicationLog selected = ApplicationLog.openEvenIfRunning(settings, logs);
+                ApplicationLog other = ApplicationLog.openEvenIfRunning(ofOriginal, logs)) {
             var check = new CleanupCheck(
                     new CleanupCheck.User(settings, logs, selected.log()),
                     new CleanupCheck.User(ofOriginal, logs, other.log()),

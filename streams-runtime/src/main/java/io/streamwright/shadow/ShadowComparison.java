@@ -6,8 +6,8 @@ import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Rewind;
@@ -126,7 +126,7 @@ public final class ShadowComparison {
      * @throws org.apache.kafka.common.errors.TimeoutException if a side lags and makes no progress for a minute
      */
     public List<ComparedOutput> run(Consumer<String> progress) {
-        StoppedApplication.requireLog(settings, "compared");
+        ApplicationLog.requireLog(settings, "compared");
         return run(Logs.installed(), CommandTime.SYSTEM, progress);
     }
 
@@ -135,7 +135,7 @@ public final class ShadowComparison {
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
         try (LogClient log = logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
-            StoppedApplication application = StoppedApplication.target(names.id(), log);
+            ApplicationLog application = ApplicationLog.target(names.id(), log);
             application.checkRole();
             if (settings.getString(StreamsConfig.SHADOW_OF_CONFIG) != null) {
                 awaitFirstStart(log, names, time, progress);
@@ -146,7 +146,7 @@ public final class ShadowComparison {
                     "application %s has taken over from %s, so there is nothing to compare",
                     names.id(),
                     shadow.original());
-            StoppedApplication.target(shadow.original(), log).checkRole();
+            ApplicationLog.target(shadow.original(), log).checkRole();
             var lag = new LagWait(application, shadow, time, progress);
             lag.awaitShadow(); // a shadow that is far behind would leave most keys undecided
             Set<String> outputs = outputs(log.topics().names(), names);

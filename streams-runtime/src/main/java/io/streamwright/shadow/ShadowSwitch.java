@@ -2,8 +2,8 @@ package io.streamwright.shadow;
 
 import com.google.common.base.Preconditions;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
@@ -133,11 +133,11 @@ public final class ShadowSwitch {
 
     private <T> T use(Duration timeout, CommandTime time, Function<SwitchRun, T> action) {
         long timeoutMs = TimeUnit.MILLISECONDS.convert(timeout);
-        try (StoppedApplication application = open(settings);
-                StoppedApplication other = ofOriginal.map(this::open).orElse(null)) {
+        try (ApplicationLog application = open(settings);
+                ApplicationLog other = ofOriginal.map(this::open).orElse(null)) {
             application.checkRole();
             ShadowRecord record = ShadowRecord.require(application.log(), new ShadowTopics(application.id()));
-            var followed = new StoppedApplication(record.original(), (other == null ? application : other).log());
+            var followed = new ApplicationLog(record.original(), (other == null ? application : other).log());
             try (var shadow = new Party(application, settings, logs(), time, timeoutMs, options.progress());
                     var original = new Party(
                             followed, ofOriginal.orElse(settings), logs(), time, timeoutMs, options.progress())) {
@@ -146,11 +146,11 @@ public final class ShadowSwitch {
         }
     }
 
-    private StoppedApplication open(StreamsConfig config) {
+    private ApplicationLog open(StreamsConfig config) {
         if (provider.isEmpty()) {
-            StoppedApplication.requireLog(config, "switched");
+            ApplicationLog.requireLog(config, "switched");
         }
-        return StoppedApplication.openEvenIfRunning(config, logs());
+        return ApplicationLog.openEvenIfRunning(config, logs());
     }
 
     private LogProvider logs() {

@@ -1,7 +1,7 @@
 package io.streamwright.shadow;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Tells whether dead letters wait in a copy, or could again after a restore. The records decide, since a handler may choose any topic for them. */
-record WaitingLetters(StoppedApplication application, StreamsConfig settings, LogProvider logs)
+record WaitingLetters(ApplicationLog application, StreamsConfig settings, LogProvider logs)
         implements Predicate<String> {
     @Override
     public boolean test(String copy) {

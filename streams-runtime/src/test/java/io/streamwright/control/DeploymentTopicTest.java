@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentImage.Presence;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -137,11 +137,11 @@ final class DeploymentTopicTest {
 
     private void command(Entry... entries) {
         topic.createIfMissing(Map.of());
-        var application = new StoppedApplication("app", log);
+        var application = new ApplicationLog("app", log);
         try (TransactionalWriter writer = application.openWriter()) {
             writer.begin();
             topic.append(writer, List.of(entries));
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
         }
         application.awaitTransactions(Set.of(topic.name()));
     }

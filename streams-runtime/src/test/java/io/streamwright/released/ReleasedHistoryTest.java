@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.StateDescription;
@@ -176,10 +176,10 @@ class ReleasedHistoryTest {
     }
 
     private void write(TopicPartition partition, String key, byte[] value, Header... headers) {
-        try (TransactionalWriter writer = new StoppedApplication(ID, log).openWriter()) {
+        try (TransactionalWriter writer = new ApplicationLog(ID, log).openWriter()) {
             writer.begin();
             writer.append(partition, 1, key.getBytes(UTF_8), value, headers);
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
         }
     }
 

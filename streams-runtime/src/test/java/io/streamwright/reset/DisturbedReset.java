@@ -2,7 +2,7 @@ package io.streamwright.reset;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
@@ -14,7 +14,7 @@ public final class DisturbedReset {
 
     /** Runs or plans a reset through a provider, which the public methods do not take. */
     public static ResetPlan run(ApplicationReset reset, Map<?, ?> settings, LogProvider log, boolean isDryRun) {
-        try (StoppedApplication application = StoppedApplication.open(new StreamsConfig(settings), log::open)) {
+        try (ApplicationLog application = ApplicationLog.open(new StreamsConfig(settings), log::open)) {
             return isDryRun ? reset.plan(application) : reset.run(application);
         }
     }
@@ -30,6 +30,6 @@ public final class DisturbedReset {
                 LogClient.class,
                 (proxy, method, arguments) ->
                         method.getName().equals("topics") ? topics : method.invoke(log, arguments));
-        reset.run(new StoppedApplication(applicationId, disturbed));
+        reset.run(new ApplicationLog(applicationId, disturbed));
     }
 }

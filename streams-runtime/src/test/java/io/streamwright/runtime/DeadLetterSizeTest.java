@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogRecord;
@@ -67,7 +67,7 @@ final class DeadLetterSizeTest {
             new RecordHeader(DeadLetterHeaders.ATTEMPT, "1".getBytes(UTF_8))
         };
         byte[] value = ("100" + " ".repeat(valueBytes - 3)).getBytes(UTF_8);
-        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+        try (TransactionalWriter writer = new ApplicationLog("test", harness.log()).openWriter()) {
             writer.begin();
             writer.append(IN, 7, new byte[keyBytes], value, headers);
             writer.commit().join();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.streamwright.StreamsBuilder;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
@@ -72,7 +72,7 @@ final class ManyReplaysTest extends RestoreFixture {
                             entry,
                             LogRecord.NO_HEADERS);
                 }
-                StoppedApplication.commit(writer);
+                ApplicationLog.commit(writer);
             }
         }
     }

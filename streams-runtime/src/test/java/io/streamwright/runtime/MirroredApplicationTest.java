@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.Logs;
@@ -133,7 +133,7 @@ final class MirroredApplicationTest {
             mirror.log().topics().createIfMissing(spec);
         }
         try (GroupMembership member = mirror.log().join("app");
-                TransactionalWriter writer = new StoppedApplication("mirror", mirror.log()).openWriter()) {
+                TransactionalWriter writer = new ApplicationLog("mirror", mirror.log()).openWriter()) {
             writer.begin();
             for (String topic : original.log().topics().names()) {
                 var partition = new TopicPartition(topic, 0);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
@@ -291,7 +291,7 @@ final class ReplayHistoryTest {
     void fencedReset_saysHowToFinish() throws InterruptedException {
         play(false, "fail");
         Runnable fence =
-                () -> new StoppedApplication("app", harness.log()).openWriter().close();
+                () -> new ApplicationLog("app", harness.log()).openWriter().close();
 
         assertThatThrownBy(() -> DisturbedReset.run(reset(), "app", harness.log(), fence))
                 .hasMessageContaining("Run the reset again");
@@ -402,7 +402,7 @@ final class ReplayHistoryTest {
     private void copy(SummingApp failed) {
         TopicPartition ledger = LedgerTopic.of(failed.settings.getProperty("application.id"));
         harness.createTopic(ledger.topic(), 1);
-        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+        try (TransactionalWriter writer = new ApplicationLog("test", harness.log()).openWriter()) {
             writer.begin();
             failed.queue().forEach(letter -> {
                 LogRecord record = letter.record();
@@ -461,7 +461,7 @@ final class ReplayHistoryTest {
         List<ConsumerRecord<byte[], byte[]>> records = harness.readBytes(topic);
         harness.log().topics().delete(topic);
         harness.createTopic(topic, 1);
-        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+        try (TransactionalWriter writer = new ApplicationLog("test", harness.log()).openWriter()) {
             writer.begin();
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 byte[] value = newValue.apply(record);

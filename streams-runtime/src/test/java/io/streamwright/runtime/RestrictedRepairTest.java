@@ -15,9 +15,9 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.KStream;
@@ -474,10 +474,7 @@ final class RestrictedRepairTest {
         user.without("out"::equals, WRITE).without("in"::equals, ALTER, WRITE).without(CHANGELOG::equals, DELETE);
         Object before = contents();
         var check = new ClusterCheck(
-                new StoppedApplication("app", user.around(harness.log())),
-                new StreamsConfig(settings),
-                Set.of(),
-                Set.of());
+                new ApplicationLog("app", user.around(harness.log())), new StreamsConfig(settings), Set.of(), Set.of());
 
         assertThat(check.ofProcessing().get(1).missing()).contains(Preflight.Acl.onTopic(DESCRIBE_CONFIGS, CHANGELOG));
         assertThat(check.ofProcessing().get(0).missing()).hasToString("[WRITE on topic out]");
@@ -502,7 +499,7 @@ final class RestrictedRepairTest {
         LogTopics topics = harness.log().topics();
         return List.of(
                 topics.topicIds(topics.names()),
-                topics.endOffsets(new StoppedApplication("app", harness.log()).partitionsOf(topics.names())),
+                topics.endOffsets(new ApplicationLog("app", harness.log()).partitionsOf(topics.names())),
                 topics.lastCommittedOffsets("app"));
     }
 
@@ -528,12 +525,12 @@ final class RestrictedRepairTest {
 
     /** Leaves the deployment record as an earlier release wrote it. */
     private void forgetTopics() {
-        try (TransactionalWriter writer = new StoppedApplication("app", harness.log()).openWriter()) {
+        try (TransactionalWriter writer = new ApplicationLog("app", harness.log()).openWriter()) {
             writer.begin();
             var topic = new DeploymentTopic(harness.log(), "app");
             Deployment recorded = topic.read().deployment();
             topic.append(writer, recorded.changesTo(new Deployment(recorded.stores(), Map.of())));
-            StoppedApplication.commit(writer);
+            ApplicationLog.commit(writer);
         }
     }
 

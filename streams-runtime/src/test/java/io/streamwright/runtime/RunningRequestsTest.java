@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.RunningInstances;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
 import io.streamwright.log.GroupCommitSupport;
@@ -108,8 +108,8 @@ final class RunningRequestsTest {
     }
 
     private static void append(SimulatedApp app, Entry entry) {
-        try (StoppedApplication target =
-                        StoppedApplication.target(app.id(), app.logOfTools().open("", Map.of()));
+        try (ApplicationLog target =
+                        ApplicationLog.target(app.id(), app.logOfTools().open("", Map.of()));
                 var instances = new RunningInstances(target, CommandTime.SYSTEM, Map.of())) {
             instances.commit(List.of(entry));
         }

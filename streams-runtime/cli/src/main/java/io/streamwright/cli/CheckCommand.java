@@ -2,8 +2,8 @@ package io.streamwright.cli;
 
 import com.google.common.base.CaseFormat;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.reset.check.ClusterCheck;
 import java.io.PrintStream;
@@ -50,7 +50,7 @@ final class CheckCommand implements Callable<Integer> {
         ApplicationOptions.explaining(() -> {
             var settings = new StreamsConfig(application.settings(Optional.empty()));
             settings.checkApplicationId();
-            try (StoppedApplication target = StoppedApplication.target(
+            try (ApplicationLog target = ApplicationLog.target(
                     settings.getString(StreamsConfig.APPLICATION_ID_CONFIG), application.log.open())) {
                 target.noteOnRole().ifPresent(out::println);
                 var check = new ClusterCheck(target, settings, inputs, outputs);

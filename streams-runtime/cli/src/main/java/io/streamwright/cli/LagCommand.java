@@ -1,7 +1,7 @@
 package io.streamwright.cli;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.log.LogClient;
@@ -50,8 +50,7 @@ final class LagCommand implements Runnable {
 
             Table table = new Table("GROUP", "TOPIC", "PARTITION", "COMMITTED", "STABLE-OFFSET", "LAG");
             for (String id : new TreeSet<>(selected.map(Set::of).orElseGet(log.topics()::groupIds))) {
-                StoppedApplication application =
-                        StoppedApplication.target(id, log).acceptingRetired(selected.isEmpty());
+                ApplicationLog application = ApplicationLog.target(id, log).acceptingRetired(selected.isEmpty());
                 ApplicationOptions.explaining(() -> application.noteOnRole().ifPresent(streams.err()::println));
                 Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(id);
                 if (selected.isPresent() && committed.isEmpty()) {

@@ -47,7 +47,7 @@ public final class DrainRun {
     /** How often records may pass through intermediate topics before that counts as an endless cycle. */
     private static final int MAX_ROUNDS = 100;
 
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final RunningInstances instances;
     private final CommandTime time;
     private final Consumer<String> progress;
@@ -70,7 +70,7 @@ public final class DrainRun {
     private long changedAtMs;
 
     public DrainRun(
-            StoppedApplication application, RunningInstances instances, CommandTime time, Consumer<String> progress) {
+            ApplicationLog application, RunningInstances instances, CommandTime time, Consumer<String> progress) {
         this.application = application;
         this.instances = instances;
         this.time = time;
@@ -79,7 +79,7 @@ public final class DrainRun {
         seenTopics.addAll(Sets.union(recorded.inputs(), recorded.internal().keySet()));
     }
 
-    private static RecordedTopics readRecord(StoppedApplication application) {
+    private static RecordedTopics readRecord(ApplicationLog application) {
         var check = new Preflight(application, Set.of(), IllegalArgumentException::new);
         Inventory inventory = Inventory.take(check, Set.of());
         check.conclude();

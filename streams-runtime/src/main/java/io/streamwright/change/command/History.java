@@ -47,7 +47,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * first command that appends imports them.
  */
 public final class History {
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final DeploymentImage image;
     private final String id;
     private final Supplier<String> clusterId;
@@ -67,7 +67,7 @@ public final class History {
     /** The events that must precede any other that is appended. */
     private final List<Event> unwritten;
 
-    History(StoppedApplication application, DeploymentImage image, Set<String> moreIntermediate) {
+    History(ApplicationLog application, DeploymentImage image, Set<String> moreIntermediate) {
         this.application = application;
         this.image = image;
         this.id = application.deploymentId();
@@ -96,7 +96,7 @@ public final class History {
 
     /** Reads an application's history, which is empty if it is missing or the ACLs hide it. */
     public static History of(LogClient log, String applicationId) {
-        var application = new StoppedApplication(applicationId, log);
+        var application = new ApplicationLog(applicationId, log);
         return new History(application, application.readImage(), Set.of());
     }
 
@@ -110,7 +110,7 @@ public final class History {
     }
 
     /** Like the other {@code ifAllowed}, for an image that was read already. The ACLs may still hide the ledger. */
-    static Optional<History> ifAllowed(StoppedApplication application, DeploymentImage image) {
+    static Optional<History> ifAllowed(ApplicationLog application, DeploymentImage image) {
         try {
             return Optional.of(new History(application, image, Set.of()));
         } catch (AuthorizationException refused) {
@@ -339,7 +339,7 @@ public final class History {
     /** Notes a savepoint, in a transaction of its own. Takes the {@code topic.} settings for a missing topic. */
     public static void noteSavepoint(
             TransactionalWriter writer,
-            StoppedApplication application,
+            ApplicationLog application,
             Map<String, String> common,
             long createdMs,
             Optional<OutputEnds> ifRunning) {
@@ -353,7 +353,7 @@ public final class History {
 
     /** Returns whether that topic exists, and the ACLs hide it. */
     public static boolean hidesReplays(Preflight check, Supplier<DeploymentImage> image) {
-        StoppedApplication application = check.application();
+        ApplicationLog application = check.application();
         return check.presenceOf(new ReplayTopic(application.id()).name()) == Preflight.Presence.HIDDEN
                 && ifAllowed(application, image.get())
                         .filter(History::hasReplays)
@@ -372,7 +372,7 @@ public final class History {
         writer.begin();
         appendUnwritten(writer);
         append(writer, event);
-        StoppedApplication.commit(writer);
+        ApplicationLog.commit(writer);
     }
 
     /** Begins what a command appends. */

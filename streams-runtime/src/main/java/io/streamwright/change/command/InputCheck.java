@@ -37,7 +37,7 @@ public final class InputCheck {
 
     private final Inventory inventory;
     private final Preflight check;
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final History history;
     private final Set<String> intermediate;
     private final List<GrownInput> notInHistory = new ArrayList<>();

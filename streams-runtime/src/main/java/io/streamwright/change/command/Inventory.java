@@ -43,7 +43,7 @@ public record Inventory(
      * @param inputs topics that are not internal, whatever their names
      */
     public static Inventory take(Preflight check, Set<String> inputs) {
-        StoppedApplication application = check.application();
+        ApplicationLog application = check.application();
         String deploymentTopic = DeploymentTopic.nameFor(application.id());
         if (check.presenceOf(deploymentTopic) == Presence.PRESENT) {
             check.need(deploymentTopic, READ);
@@ -81,7 +81,7 @@ public record Inventory(
 
     /** A reset empties the deployment record. The history's copy holds until a task commits, which writes offset metadata. */
     private static Optional<RecordedTopics> beforeReset(
-            StoppedApplication application, DeploymentImage image, Map<TopicPartition, OffsetAndMetadata> offsets) {
+            ApplicationLog application, DeploymentImage image, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isMarked = offsets.values().stream()
                 .anyMatch(offset -> RepairMark.parse(offset.metadata()).isPresent());
         return isMarked
@@ -95,7 +95,7 @@ public record Inventory(
         return partitions.stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    public StoppedApplication application() {
+    public ApplicationLog application() {
         return check.application();
     }
 

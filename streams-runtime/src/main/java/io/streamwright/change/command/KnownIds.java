@@ -13,7 +13,7 @@ public final class KnownIds {
     private KnownIds() {}
 
     /** Throws an {@link IllegalArgumentException} if the application has neither offsets nor internal topics. */
-    public static void require(StoppedApplication application, String address, String participle) {
+    public static void require(ApplicationLog application, String address, String participle) {
         if (!application.offsets().isEmpty()
                 || !Inventory.take(new Preflight(application, Set.of(), IllegalArgumentException::new), Set.of())
                         .own()

@@ -31,7 +31,7 @@ final class LedgerImport {
      *
      * @param present the position of something that happens now
      */
-    LedgerImport(StoppedApplication application, DeploymentImage image, long present) {
+    LedgerImport(ApplicationLog application, DeploymentImage image, long present) {
         this.known = image.events().requireReadable();
         LogTopics topics = application.log().topics();
         Optional<Long> importedEnd = known.importedEnd();
@@ -59,7 +59,7 @@ final class LedgerImport {
     }
 
     /** Returns false if an earlier release has rewound the application since the import, at no known position. */
-    private boolean scan(StoppedApplication application, long presentEnd, Event.Ledger identity, long present) {
+    private boolean scan(ApplicationLog application, long presentEnd, Event.Ledger identity, long present) {
         Optional<Long> importedEnd = known.importedEnd();
         boolean lacksIdentity = known.ledgerId().isEmpty();
         return CommittedScan.scan(application.log(), LedgerTopic.of(application.id()), presentEnd, record -> {

@@ -51,7 +51,7 @@ public record OwnTopics(
      * @param inputs topics that are never treated as internal, whatever their names
      */
     static OwnTopics find(
-            StoppedApplication application,
+            ApplicationLog application,
             Deployment deployment,
             RecordedTopics recorded,
             Set<String> consumed,

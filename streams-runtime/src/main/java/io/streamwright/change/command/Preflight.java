@@ -44,7 +44,7 @@ public final class Preflight {
 
     private static final Logger LOG = LoggerFactory.getLogger(Preflight.class);
 
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final LogTopics topics;
     private final Set<String> accepted;
     private final Function<String, RuntimeException> refusal;
@@ -76,14 +76,14 @@ public final class Preflight {
     }
 
     /** Takes the findings that the user accepts, and the constructor of the command's exception. */
-    public Preflight(StoppedApplication application, Set<String> accepted, Function<String, RuntimeException> refusal) {
+    public Preflight(ApplicationLog application, Set<String> accepted, Function<String, RuntimeException> refusal) {
         this.application = application;
         this.topics = application.log().topics();
         this.accepted = Set.copyOf(accepted);
         this.refusal = refusal;
     }
 
-    public StoppedApplication application() {
+    public ApplicationLog application() {
         return application;
     }
 
@@ -139,7 +139,7 @@ public final class Preflight {
 
     /** Asks about the other groups that read, or may read, topics that are to grow. */
     public void needNoOtherReader(Set<String> growing) {
-        StoppedApplication.Readers readers = application.otherReaders(growing);
+        ApplicationLog.Readers readers = application.otherReaders(growing);
         readers.topicsByGroup()
                 .forEach(
                         (group, topic) -> askAbout(

@@ -51,7 +51,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class Repair {
     private final Inventory before;
     private final Preflight check;
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final TopicCreation creation;
     private final Map<TopicPartition, OffsetAndMetadata> marked = new HashMap<>();
     private final boolean hasHistory;
@@ -241,8 +241,8 @@ public final class Repair {
         if (!trial.isEmpty()) {
             writer.begin();
             addOffsets(writer, membership, trial);
-            StoppedApplication.await(writer.flush());
-            StoppedApplication.await(writer.abort());
+            ApplicationLog.await(writer.flush());
+            ApplicationLog.await(writer.abort());
         }
     }
 
@@ -292,7 +292,7 @@ public final class Repair {
      * that it has written, so the first one must not outlive them.
      */
     public TransactionalWriter commitMark(TransactionalWriter first) {
-        StoppedApplication.commit(first);
+        ApplicationLog.commit(first);
         first.close();
         return application.openWriter();
     }
@@ -350,7 +350,7 @@ public final class Repair {
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(marked);
         all.putAll(offsets);
         addOffsets(writer, membership, all);
-        StoppedApplication.commit(writer);
+        ApplicationLog.commit(writer);
     }
 
     private static void addOffsets(

@@ -123,7 +123,7 @@ public final class ReplayLedger {
 
     /** Refuses if another application has replayed records that are read again, as far as the ACLs show. */
     static void checkOthers(Preflight check, Rewind inputs) {
-        StoppedApplication application = check.application();
+        ApplicationLog application = check.application();
         LedgerTopic.applicationIds(application.log().topics()).stream()
                 .filter(id -> !id.equals(application.id()) && !inputs.ranges().isEmpty())
                 .flatMap(id -> ofOther(application.log(), id).stream())

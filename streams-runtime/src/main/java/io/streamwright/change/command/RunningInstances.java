@@ -28,7 +28,7 @@ public final class RunningInstances implements AutoCloseable {
     private static final long POLL_MS = 200;
     private static final int MAX_NAMES = 5;
 
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final CommandTime time;
     private final Map<String, String> topicSettings;
 
@@ -39,7 +39,7 @@ public final class RunningInstances implements AutoCloseable {
      *
      * @param topicSettings those for a missing deployment topic
      */
-    public RunningInstances(StoppedApplication application, CommandTime time, Map<String, String> topicSettings) {
+    public RunningInstances(ApplicationLog application, CommandTime time, Map<String, String> topicSettings) {
         this.application = application;
         this.time = time;
         this.topicSettings = topicSettings;
@@ -93,9 +93,9 @@ public final class RunningInstances implements AutoCloseable {
         try {
             writer().begin();
             request.accept(writer());
-            StoppedApplication.commit(writer());
+            ApplicationLog.commit(writer());
         } catch (ApiException failure) {
-            throw StoppedApplication.explainIfFenced(
+            throw ApplicationLog.explainIfFenced(
                     failure,
                     "another command for application " + application.id()
                             + " has begun, or a transaction has timed out. Run this command again");

@@ -43,7 +43,7 @@ public final class TopicTrial {
     private static final String REMEDY = ". If that does not apply to the real topics";
 
     private final Preflight check;
-    private final StoppedApplication application;
+    private final ApplicationLog application;
     private final LogTopics topics;
     private final TopicCreation creation;
     private final boolean hasPrefix;
@@ -142,7 +142,7 @@ public final class TopicTrial {
                             Objects.requireNonNullElse(record.key(), new byte[0]),
                             record.value(),
                             record.headers());
-                    StoppedApplication.await(writer.flush());
+                    ApplicationLog.await(writer.flush());
                 } catch (AuthorizationException refused) {
                     askForAcls(refused);
                     return;
@@ -157,7 +157,7 @@ public final class TopicTrial {
                     return;
                 }
             }
-            StoppedApplication.await(writer.abort());
+            ApplicationLog.await(writer.abort());
         } catch (AuthorizationException refused) {
             askForAcls(refused);
         }

@@ -8,10 +8,10 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
-import io.streamwright.change.command.StoppedApplication;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RecordedTopics;
@@ -39,7 +39,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param outputs likewise
  */
 public record ClusterCheck(
-        StoppedApplication application, StreamsConfig settings, Set<String> inputs, Set<String> outputs) {
+        ApplicationLog application, StreamsConfig settings, Set<String> inputs, Set<String> outputs) {
     /**
      * The findings for one purpose.
      *

@@ -8,7 +8,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
@@ -84,7 +84,7 @@ final class MarkersOfPredecessorsTest {
                 peer.start();
                 await().atMost(LONG).ignoreExceptions().until(() -> blocked(log).equals(ON_PEER));
 
-                new StoppedApplication("app", log).openWriter().close();
+                new ApplicationLog("app", log).openWriter().close();
                 try (var writer = TopicWriter.open(
                         broker.address(), "in", new StringSerializer(), new StringSerializer(), "copier")) {
                     assertThat(blocked(log)).containsExactly(new TopicPartition(DEPLOYMENT, 0));

@@ -9,7 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.streamwright.DefaultKafkaClientSupplier;
-import io.streamwright.change.command.StoppedApplication;
+import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.harness.broker.KafkaBroker;
@@ -394,14 +394,14 @@ final class MissingMarkersTest {
         List.of(id, ledger, DeploymentTopic.nameFor(id)).forEach(topic -> createTopic(topic, LONG));
         await().atMost(LONG).until(() -> log.topics().names().contains(DeploymentTopic.nameFor(id)));
         try (GroupMembership member = log.join(id);
-                TransactionalWriter earlier = new StoppedApplication(id, log).openWriter()) {
+                TransactionalWriter earlier = new ApplicationLog(id, log).openWriter()) {
             earlier.begin();
             earlier.addOffsets(Map.of(new TopicPartition(id, 0), new OffsetAndMetadata(0)), member);
             earlier.commit().join();
         }
         await().atMost(LONG).until(() -> !log.topics().lastCommittedOffsets(id).isEmpty());
 
-        try (var next = new StoppedApplication(id, openNoting())) {
+        try (var next = new ApplicationLog(id, openNoting())) {
             next.openWriter().close();
         }
 

@@ -61,18 +61,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mayBeRetired whether the command has said so
  */
-public record StoppedApplication(String id, LogClient log, boolean mayBeRetired) implements AutoCloseable {
+public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MS = 100;
 
     /** Refers to an application other than the command's own, which may be retired. */
-    public StoppedApplication(String id, LogClient log) {
+    public ApplicationLog(String id, LogClient log) {
         this(id, log, /* mayBeRetired= */ true);
     }
 
     /** Refers to the application that a command works on, over an open connection. */
-    public static StoppedApplication target(String id, LogClient log) {
-        return new StoppedApplication(id, log, /* mayBeRetired= */ false);
+    public static ApplicationLog target(String id, LogClient log) {
+        return new ApplicationLog(id, log, /* mayBeRetired= */ false);
     }
 
     /** Refuses the address of a missing embedded log, which opening would create. */
@@ -85,7 +85,7 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
         }
     }
 
-    public static StoppedApplication open(StreamsConfig settings, BiFunction<String, Map<String, ?>, LogClient> logs) {
+    public static ApplicationLog open(StreamsConfig settings, BiFunction<String, Map<String, ?>, LogClient> logs) {
         Map<String, Object> clients = new HashMap<>(settings.originals());
         // A static member id would replace a running instance instead of detecting it.
         clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
@@ -95,7 +95,7 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
     }
 
     /** Like {@link #open}, but reaches an embedded log through the application's process if that has it open. */
-    public static StoppedApplication openEvenIfRunning(StreamsConfig settings, LogProvider logs) {
+    public static ApplicationLog openEvenIfRunning(StreamsConfig settings, LogProvider logs) {
         return open(settings, (address, clients) -> {
             try {
                 return logs.open(address, clients);
@@ -107,8 +107,8 @@ public record StoppedApplication(String id, LogClient log, boolean mayBeRetired)
     }
 
     /** Returns a view of the same connection that accepts a retired application, or does not. */
-    public StoppedApplication acceptingRetired(boolean accepts) {
-        return new StoppedApplication(id, log, accepts);
+    public ApplicationLog acceptingRetired(boolean accepts) {
+        return new ApplicationLog(id, log, accepts);
     }
 
     /** Applies the rule early, where another refusal would hide the cause. */
