@@ -35,11 +35,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A log, in memory by default, with helpers to run applications on it. */
-final class AppHarness implements AutoCloseable {
-    static final Duration LONG = Duration.ofSeconds(30);
+public final class AppHarness implements AutoCloseable {
+    public static final Duration LONG = Duration.ofSeconds(30);
 
     /** A value for {@code dsl.store.suppliers.class}. */
-    static final String IN_MEMORY = InMemoryDslStoreSuppliers.class.getName();
+    public static final String IN_MEMORY = InMemoryDslStoreSuppliers.class.getName();
 
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
@@ -49,37 +49,37 @@ final class AppHarness implements AutoCloseable {
     private final Path stateDirectory;
     private int writers;
 
-    AppHarness(Path stateDirectory) {
+    public AppHarness(Path stateDirectory) {
         this(stateDirectory, Logs.installed());
     }
 
     /** With a log of the test's choice. */
-    AppHarness(Path stateDirectory, LogProvider provider) {
+    public AppHarness(Path stateDirectory, LogProvider provider) {
         this(stateDirectory, provider, "memory:app-harness-" + NUMBER.incrementAndGet());
     }
 
     /** With a log at a place of the test's choice. */
-    AppHarness(Path stateDirectory, LogProvider provider, String address) {
+    public AppHarness(Path stateDirectory, LogProvider provider, String address) {
         this.stateDirectory = stateDirectory;
         this.provider = provider;
         this.address = address;
         this.log = provider.open(address, Map.of());
     }
 
-    LogClient log() {
+    public LogClient log() {
         return log;
     }
 
-    String address() {
+    public String address() {
         return address;
     }
 
-    void createTopic(String name, int partitions) {
+    public void createTopic(String name, int partitions) {
         log.topics().create(new TopicSpec(name, partitions, Map.of()));
     }
 
     /** Writes and commits; record n has timestamp n. */
-    void write(String topic, String... keysAndValues) {
+    public void write(String topic, String... keysAndValues) {
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, topic, new StringSerializer(), new StringSerializer(), nextWriter())) {
             for (int index = 0; index < keysAndValues.length; index += 2) {
@@ -90,7 +90,7 @@ final class AppHarness implements AutoCloseable {
     }
 
     /** Writes and commits records with timestamps of their own; key and value may be null. */
-    void write(String topic, List<ProducerRecord<String, String>> records) {
+    public void write(String topic, List<ProducerRecord<String, String>> records) {
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, topic, new StringSerializer(), new StringSerializer(), nextWriter())) {
             records.forEach(record -> writer.write(record.key(), record.value(), record.timestamp()));
@@ -103,13 +103,13 @@ final class AppHarness implements AutoCloseable {
         return "harness-" + writers;
     }
 
-    List<String> read(String topic) {
+    public List<String> read(String topic) {
         return read(topic, new StringDeserializer()).stream()
                 .map(record -> record.key() + "=" + record.value() + "@" + record.timestamp())
                 .toList();
     }
 
-    <V> List<ConsumerRecord<String, V>> read(String topic, Deserializer<V> values) {
+    public <V> List<ConsumerRecord<String, V>> read(String topic, Deserializer<V> values) {
         List<ConsumerRecord<String, V>> records = new ArrayList<>();
         try (TopicReader<String, V> reader = TopicReader.open(log, topic, new StringDeserializer(), values)) {
             reader.readAll().forEach(records::add);
@@ -117,7 +117,7 @@ final class AppHarness implements AutoCloseable {
         return records;
     }
 
-    List<ConsumerRecord<byte[], byte[]>> readBytes(String topic) {
+    public List<ConsumerRecord<byte[], byte[]>> readBytes(String topic) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         try (TopicReader<byte[], byte[]> reader =
                 TopicReader.open(log, topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -126,7 +126,7 @@ final class AppHarness implements AutoCloseable {
         return records;
     }
 
-    Properties settings(String... more) {
+    public Properties settings(String... more) {
         Properties settings = new Properties();
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, "app");
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, address);
@@ -143,12 +143,12 @@ final class AppHarness implements AutoCloseable {
     }
 
     /** Returns an application on this log. */
-    StreamsApp app(Topology topology, Properties settings) {
+    public StreamsApp app(Topology topology, Properties settings) {
         return new StreamsApp(topology, settings, provider);
     }
 
     /** Runs an application until it has processed everything, and closes it. */
-    void runToEnd(Topology topology, String... moreSettings) throws InterruptedException {
+    public void runToEnd(Topology topology, String... moreSettings) throws InterruptedException {
         try (StreamsApp app = app(topology, settings(moreSettings))) {
             app.start();
             assertThat(app.awaitCaughtUp(LONG)).isTrue();
@@ -156,13 +156,13 @@ final class AppHarness implements AutoCloseable {
     }
 
     /** Returns an application's failure once it has stopped. */
-    static Throwable awaitFailure(StreamsApp app) {
+    public static Throwable awaitFailure(StreamsApp app) {
         await().atMost(LONG).until(app::state, State.ERROR::equals);
         return app.failure().orElseThrow();
     }
 
     /** Returns a tool for savepoints that runs a check before each change of the log, from its first commit on. */
-    Savepoints toolThatChecks(Runnable check) {
+    public Savepoints toolThatChecks(Runnable check) {
         var hasBegun = new AtomicBoolean();
         Proxies.Interceptor checking = (method, arguments, call) -> {
             hasBegun.compareAndSet(false, method.equals("commit"));

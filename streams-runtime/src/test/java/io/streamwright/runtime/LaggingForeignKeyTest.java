@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
+import io.streamwright.change.correct.OutputsFixture;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.testing.LongRuns;
 import java.util.ArrayList;

@@ -31,26 +31,26 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an application with a unique id on state directories that a test names. */
-abstract class RestoreFixture {
-    static final String STORE = "rows";
+public abstract class RestoreFixture {
+    protected static final String STORE = "rows";
 
-    final String id = "restore-" + UUID.randomUUID();
-    final String input = id + "-in";
-    final TopicPartition changelog = new TopicPartition(id + "-" + STORE + "-changelog", 0);
+    protected final String id = "restore-" + UUID.randomUUID();
+    protected final String input = id + "-in";
+    protected final TopicPartition changelog = new TopicPartition(id + "-" + STORE + "-changelog", 0);
 
     @TempDir
-    Path directory;
+    protected Path directory;
 
-    AppHarness harness;
+    protected AppHarness harness;
 
     /** Replaces the log, and creates the input topic. */
-    void connect(String address) {
+    protected void connect(String address) {
         closeLog();
         harness = new AppHarness(directory, Logs.installed(), address);
         harness.createTopic(input, 1);
     }
 
-    void connect(LogKind log) {
+    protected void connect(LogKind log) {
         connect(log == LogKind.KAFKA ? KafkaBroker.shared().address() : "embedded:" + directory.resolve("log"));
     }
 
@@ -62,11 +62,11 @@ abstract class RestoreFixture {
         }
     }
 
-    Admin admin() {
+    protected Admin admin() {
         return Admin.create(Map.<String, Object>of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, harness.address()));
     }
 
-    Topology sum() {
+    protected Topology sum() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream(input)
                 .groupByKey()
@@ -76,18 +76,18 @@ abstract class RestoreFixture {
         return builder.build();
     }
 
-    Topology globalTable(String topic) {
+    protected Topology globalTable(String topic) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.globalTable(topic, Materialized.as(STORE));
         return builder.build();
     }
 
-    void writeOnes(int count) {
+    protected void writeOnes(int count) {
         harness.write(input, Collections.nCopies(count, new ProducerRecord<>(input, 0, 0L, "a", "1")));
     }
 
     /** Appends until the writer has sent a batch. */
-    void leaveTransactionOpen(TransactionalWriter writer, TopicPartition partition) {
+    protected void leaveTransactionOpen(TransactionalWriter writer, TopicPartition partition) {
         LogTopics topics = harness.log().topics();
         Map<TopicPartition, Long> before = topics.stableOffsets(Set.of(partition));
         writer.begin();
@@ -100,26 +100,26 @@ abstract class RestoreFixture {
                 });
     }
 
-    Properties settings(String disk, String... more) {
+    protected Properties settings(String disk, String... more) {
         Properties settings = harness.settings(more);
         settings.replace(StreamsConfig.APPLICATION_ID_CONFIG, "app", id);
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve(disk).toString());
         return settings;
     }
 
-    StreamsApp app(Topology topology, String disk, String... more) {
+    protected StreamsApp app(Topology topology, String disk, String... more) {
         return harness.app(topology, settings(disk, more));
     }
 
     /** Processes all input, closes the application and returns the store's rows. */
-    Map<String, String> run(Topology topology, String disk, String... more) throws InterruptedException {
+    protected Map<String, String> run(Topology topology, String disk, String... more) throws InterruptedException {
         try (StreamsApp app = app(topology, disk, more)) {
             app.start();
             return rows(app, STORE);
         }
     }
 
-    static Map<String, String> rows(StreamsApp app, String store) throws InterruptedException {
+    protected static Map<String, String> rows(StreamsApp app, String store) throws InterruptedException {
         awaitCaughtUp(app);
         Map<String, String> rows = new TreeMap<>();
         try (var all = store(app, store).all()) {
@@ -128,18 +128,18 @@ abstract class RestoreFixture {
         return rows;
     }
 
-    static void awaitCaughtUp(StreamsApp app) throws InterruptedException {
+    protected static void awaitCaughtUp(StreamsApp app) throws InterruptedException {
         assertThat(app.awaitCaughtUp(AppHarness.LONG.multipliedBy(2)))
                 .as(() -> app.state() + " " + app.failure())
                 .isTrue();
     }
 
-    static ReadOnlyKeyValueStore<String, String> store(StreamsApp app, String name) {
+    protected static ReadOnlyKeyValueStore<String, String> store(StreamsApp app, String name) {
         return app.store(
                 StoreQueryParameters.fromNameAndType(name, QueryableStoreTypes.<String, String>keyValueStore()));
     }
 
-    enum LogKind {
+    protected enum LogKind {
         EMBEDDED,
         KAFKA
     }

@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Properties;
 
 /** An application that sums the numbers of a topic, and skips 100 until it is fixed. */
-final class SummingApp {
-    final Properties settings;
-    final List<String> warnings = new ArrayList<>();
-    volatile boolean isFixed;
+public final class SummingApp {
+    public final Properties settings;
+    public final List<String> warnings = new ArrayList<>();
+    public volatile boolean isFixed;
 
     private final AppHarness harness;
     private final String input;
     private final String output;
     private final boolean repartitions;
 
-    SummingApp(AppHarness harness, String id, String input, String deadLetters, boolean repartitions) {
+    public SummingApp(AppHarness harness, String id, String input, String deadLetters, boolean repartitions) {
         this.harness = harness;
         this.input = input;
         this.output = id + "-sums";
@@ -44,7 +44,7 @@ final class SummingApp {
         harness.createTopic(output, 1);
     }
 
-    StreamsApp start() {
+    public StreamsApp start() {
         var builder = new StreamsBuilder();
         KStream<String, String> numbers = builder.stream(input);
         (repartitions ? numbers.repartition(Repartitioned.as("moved")) : numbers)
@@ -61,32 +61,32 @@ final class SummingApp {
         return app;
     }
 
-    void run() throws InterruptedException {
+    public void run() throws InterruptedException {
         try (StreamsApp app = start()) {
             assertThat(app.awaitCaughtUp(AppHarness.LONG.multipliedBy(3))).isTrue();
         }
     }
 
-    DeadLetterQueue queue() {
+    public DeadLetterQueue queue() {
         return DeadLetterQueue.of(settings).withWarnings(warnings::add);
     }
 
-    long replay() {
+    public long replay() {
         return queue().replay(any -> true);
     }
 
-    List<DeadLetter.Status> statuses() {
+    public List<DeadLetter.Status> statuses() {
         List<DeadLetter.Status> all = new ArrayList<>();
         queue().forEach(deadLetter -> all.add(deadLetter.status()));
         return all;
     }
 
-    long sum() {
+    public long sum() {
         return Long.parseLong(
                 new String(Iterables.getLast(harness.readBytes(output)).value(), UTF_8));
     }
 
-    long sumAfterFixAndReplay() throws InterruptedException {
+    public long sumAfterFixAndReplay() throws InterruptedException {
         isFixed = true;
         replay();
         run();

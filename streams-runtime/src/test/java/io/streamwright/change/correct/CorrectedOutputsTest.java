@@ -1,0 +1,727 @@
+package io.streamwright.change.correct;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.common.collect.Maps;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.change.deploy.DeploymentReport;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Entry;
+import io.streamwright.control.SimulatedImage;
+import io.streamwright.control.StateDescription;
+import io.streamwright.json.JsonSerde;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TableJoined;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.loop.Clock;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SimulatedSavepoint;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.testing.InMemorySink;
+import io.streamwright.testing.TestRecord;
+import io.streamwright.testing.Warnings;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A consumer of a table's output ends with the table's rows, or the user is told. */
+@Tag("slow")
+final class CorrectedOutputsTest extends OutputsFixture {
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void rowInsertedAndDeletedSinceTheBackup_leavesTheOutput(String optimization) {
+        settings.put("topology.optimization", optimization);
+
+        restore(backupWithoutSecondOrder(ORDERS));
+        run(ORDERS);
+
+        assertExactly("{o1=1}");
+    }
+
+    @Test
+    void groupOfSuchARow_leavesTheOutput() {
+        View counts = counts("counts", "p");
+
+        restore(backupWithoutSecondOrder(counts));
+        run(counts);
+
+        assertExactly("{p1=1}");
+    }
+
+    @Test
+    void suchARowOnTheRightOfASuppressedJoin_isCorrectedToThePresentResult() {
+        View joined =
+                (orders, others) -> to(others.leftJoin(orders, (other, order) -> order == null ? other : other + order)
+                        .suppress(Suppressed.untilTimeLimit(Duration.ZERO, Suppressed.BufferConfig.unbounded())));
+        write("others", "o2=10");
+
+        restore(backupWithoutSecondOrder(joined));
+        run(joined);
+
+        assertExactly("{o2=10}");
+    }
+
+    @Test
+    void sessionThatMergesWhenItIsRepeated_leavesTheOutput() {
+        Serde<Windowed<String>> keys = Serdes.serdeFrom(
+                (topic, key) -> (key.key() + key.window().end()).getBytes(StandardCharsets.UTF_8),
+                (topic, bytes) -> null);
+        var builder = new StreamsBuilder();
+        builder.<String, Long>stream("orders")
+                .groupByKey()
+                .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(Duration.ofHours(1)))
+                .count()
+                .toStream()
+                .to("out", Produced.keySerde(keys));
+        Topology sessions = builder.build();
+        write("orders", "a=1");
+        run(sessions);
+        Savepoint backup = save();
+        write("orders", "a=1");
+        run(sessions);
+        write("orders", "a=1");
+
+        restore(backup);
+        run(sessions);
+
+        assertExactly("{a2=3}");
+    }
+
+    @Test
+    void rowsThatAreComputedAgain_getNoCorrection() {
+        View counts = counts("counts", "p");
+        run(counts, "o1=1");
+        Savepoint backup = save();
+        run(counts, "o2=2");
+
+        restore(backup);
+        run(counts);
+
+        assertThat(app.read("out")).extracting(TestRecord::key).containsExactly("p1", "p2", "p2");
+        assertExactly("{p1=1, p2=1}");
+    }
+
+    @Test
+    void restoreIsKilledAtEachChange_repeatKeepsTheCorrections() {
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        var changesLeft = new AtomicInteger();
+        var log = new RestrictedLog();
+        log.beforeEachChange = () -> {
+            if (changesLeft.decrementAndGet() < 0) {
+                throw new CancellationException();
+            }
+        };
+        app.wrapTools(log::around);
+
+        int attempts = 0;
+        Throwable failure;
+        do {
+            changesLeft.set(attempts++);
+            failure = catchThrowable(() -> restore(backup));
+        } while (failure instanceof CancellationException);
+        assertThat(failure).isNull();
+        run(ORDERS);
+
+        assertThat(attempts).isGreaterThan(4);
+        assertExactly("{o1=1}");
+    }
+
+    @Test
+    void secondRestoreAndRenameBeforeTheCorrections_keepThem() {
+        Savepoint backup = backupWithoutSecondOrder(counts("counts", "p"));
+
+        restore(backup);
+        restore(backup);
+        run(counts("fixed", "q"));
+
+        assertExactly("{q1=1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreOfTheStoreBeforeARename_givesTheOutputItsRowsAgain(boolean hasFinished) {
+        run(counts("counts", "p"), "o1=1");
+        Savepoint backup = save();
+        run(counts("counts", "p"), "o2=2");
+        write("orders", "o2=");
+        interrupt(counts("fixed", "q"), () -> hasFinished ? isCorrected() : table().containsKey("q1"));
+
+        restore(backup);
+        restore(backup);
+        run(counts("counts", "p"));
+
+        assertExactly("{p1=1}");
+    }
+
+    @Test
+    void userCodeBehindTheTable_getsNoCorrectionAndTheRestoreNamesItsOutput() {
+        View mapped = (orders, others) ->
+                orders.toStream().mapValues(product -> product + 1).to("out");
+
+        restore(backupWithoutSecondOrder(mapped));
+        run(mapped);
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "stream operators");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void topicForTheKeysIsDenied_restoreWarnsAndFinishes(boolean tellsOperations) {
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        RestrictedLog log = new RestrictedLog().without(StaleKey.topicOf("app")::equals, AclOperation.WRITE);
+        log.tellsOperations = tellsOperations;
+        app.wrapTools(log::around);
+
+        restore(backup);
+        run(ORDERS);
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("output out is not corrected", StaleKey.topicOf("app"));
+    }
+
+    @Test
+    void renamedForeignKeyJoin_retractsTheRowsDeletedMeanwhile() {
+        Function<String, View> prices = store -> (orders, others) -> to(orders.join(
+                others,
+                (Long product) -> "p" + product,
+                (product, price) -> price,
+                TableJoined.as("priced"),
+                Materialized.as(store)));
+        write("others", "p1=5");
+        run(prices.apply("prices"), "o1=1", "o2=1", "o3=1");
+
+        run(prices.apply("fixed"), "o2=", "o3=");
+
+        assertExactly("{o1=5}");
+        assertThat(app.read("out")).noneMatch(record -> record.key().equals("o1") && record.value() == null);
+    }
+
+    @Test
+    void renamedTwiceWithACrash_retractsTheKeysOfBothFormerStores() {
+        run(counts("first", "p"), "o1=1");
+        interrupt(counts("second", "q"), () -> table().containsKey("q1"));
+
+        run(counts("third", "r"));
+
+        assertExactly("{r1=1}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, '', ''", "true, '', ''", "true, '', ?", "true, 2, ''", "true, 2, ?"})
+    void rebuiltStoreHasAnotherKeySerde_warnsAndSendsNoMisreadKey(boolean isJoined, String newMark, String otherMark) {
+        BiFunction<String, String, Topology> version = (group, mark) -> {
+            var builder = new StreamsBuilder();
+            KTable<String, Long> counts = builder.<String, Long>table("orders", Materialized.as("orders"))
+                    .groupBy((order, product) -> KeyValue.pair(group + product, product), Grouped.as("groups"))
+                    .count(withMarkedKeys("counts-" + group, mark));
+            (isJoined
+                            ? builder.table("others", withMarkedKeys("others", otherMark))
+                                    .join(counts, Long::sum)
+                            : counts)
+                    .toStream()
+                    .to("out", Produced.keySerde(Serdes.String()));
+            return builder.build(settings);
+        };
+        write("others", "p1=10");
+        write("orders", "o1=1");
+        run(version.apply("p", "1"));
+
+        warnings.addAll(Warnings.of(CorrectionFeed.class, () -> run(version.apply("q", newMark))));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebuiltStoreHasASerdeOfAnotherClassThatReadsAnyText_warns(boolean keepsName) {
+        BiFunction<String, Serde<String>, Topology> version = (group, serde) -> {
+            var builder = new StreamsBuilder();
+            builder.<String, Long>table("orders", Materialized.as("orders"))
+                    .groupBy((order, product) -> KeyValue.pair(group + product, product), Grouped.as("groups"))
+                    .count(Materialized.as("counts-" + group))
+                    .mapValues(
+                            count -> count,
+                            Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as(
+                                            keepsName ? "mapped" : "mapped-" + group)
+                                    .withKeySerde(serde))
+                    .toStream()
+                    .to("out", Produced.keySerde(Serdes.String()));
+            return builder.build(settings);
+        };
+        write("orders", "o1=1");
+        run(version.apply("p", new JsonSerde<>(String.class)));
+
+        run(version.apply(
+                "q",
+                Serdes.serdeFrom(
+                        (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
+                        Serdes.String().deserializer())));
+
+        assertThat(warnings)
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".*output out is not corrected.*another key serde.*"));
+    }
+
+    @Test
+    void restoredStoreHasAKeySerdeOfAnotherClass_warns() {
+        Function<Serde<String>, Topology> version = serde -> {
+            var builder = new StreamsBuilder();
+            to(builder.<String, Long>table("orders")
+                    .mapValues(
+                            product -> product,
+                            Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("mapped")
+                                    .withKeySerde(serde)));
+            return builder.build(settings);
+        };
+        run(version.apply(Serdes.serdeFrom(
+                (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
+                Serdes.String().deserializer())));
+        Savepoint backup = save();
+        write("orders", "o1=1");
+        run(version.apply(new JsonSerde<>(String.class)));
+        warnings.clear();
+
+        restore(backup);
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "other keys");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoreFollowsAResetToBeforeARescale_warnsAndKeepsTheValidRows(boolean isReset) {
+        run(ORDERS, "a=1", "b=1", "c=1", "d=1");
+        app.savepoints().rescale(Rescaling.to(3), directory.resolve("rescale"));
+        run(ORDERS, "a=2", "b=2", "c=2", "d=2");
+        Savepoint backup = save();
+        if (isReset) {
+            ApplicationReset reset = ApplicationReset.of(app.settingsOfTools())
+                    .readingAllInputs(StartingPoint.earliest())
+                    .accepting("misplaced:orders");
+            DisturbedReset.run(reset, app.settingsOfTools(), app.logOfTools(), false);
+        }
+        run(ORDERS, "a=3", "b=3", "c=3", "d=3");
+        warnings.clear();
+
+        restore(backup);
+        run(ORDERS);
+
+        assertThat(table()).hasToString("{a=3, b=3, c=3, d=3}");
+        assertThat(warnings).hasSize(isReset ? 1 : 0).allMatch(line -> line.contains("one key in several partitions"));
+    }
+
+    /** The mark ends each key, as a schema id begins it. "" stands for Kafka's serde, and "?" for another one without a mark. */
+    private static Materialized<String, Long, KeyValueStore<Bytes, byte[]>> withMarkedKeys(String store, String mark) {
+        String suffix = mark.replace("?", "");
+        Serde<String> marked = Serdes.serdeFrom(
+                (topic, key) -> (key + suffix).getBytes(StandardCharsets.UTF_8),
+                (topic, key) -> new String(key, 0, key.length - suffix.length(), StandardCharsets.UTF_8));
+        return Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as(store)
+                .withKeySerde(mark.isEmpty() ? Serdes.String() : marked);
+    }
+
+    @Test
+    void severalTasksCorrect_oneOfEachInstanceReadsItsKeysAtATime() {
+        app.createTopic("wide", 6);
+        write(
+                "wide",
+                IntStream.range(0, 30)
+                        .mapToObj(number -> "o" + number + "=" + number)
+                        .toArray(String[]::new));
+        Function<String, Topology> countsIn = store -> {
+            var builder = new StreamsBuilder();
+            counts(store, store).add(builder.table("wide", Materialized.as("wide")), null);
+            return builder.build(settings);
+        };
+        run(countsIn.apply("first"));
+        List<Integer> together = new ArrayList<>();
+        app.wrapInstances(instance -> {
+            var opening = new AtomicInteger();
+            return Proxies.mapping(
+                    LogClient.class,
+                    instance,
+                    "forBookkeeping",
+                    (LogClient log) -> withSlowKeyReads(log, opening, together));
+        });
+
+        run(countsIn.apply("second"));
+
+        assertThat(together).hasSizeGreaterThan(2).containsOnly(1);
+        assertThat(table()).hasSize(30);
+    }
+
+    private LogClient withSlowKeyReads(LogClient log, AtomicInteger opening, List<Integer> together) {
+        return Proxies.around(LogClient.class, log, (method, arguments, call) -> {
+            if (method.equals("openReader")
+                    && StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getClassName().endsWith(".KeyBatch")))) {
+                together.add(opening.incrementAndGet());
+                app.cluster().timeline().sleep(500);
+                opening.decrementAndGet();
+            }
+            return call.get();
+        });
+    }
+
+    @Test
+    void crashBetweenTwoBatches_eachKeyIsRetractedOnce() {
+        String prefix = "p".repeat(50_000);
+        run(
+                counts("first", prefix),
+                IntStream.range(0, 120)
+                        .mapToObj(number -> "o" + number + "=" + number)
+                        .toArray(String[]::new));
+        TopicPartition out = new TopicPartition("out", 0);
+        long rowsEnd = app.cluster().partition(out).endOffset();
+        interrupt(
+                counts("second", "q"),
+                () -> app.cluster().partition(out).read(rowsEnd, Integer.MAX_VALUE).records().stream()
+                        .anyMatch(record -> record.value() == null));
+
+        run(counts("second", "q"));
+
+        assertThat(table().size()).isEqualTo(120);
+        assertThat(app.read("out").stream()
+                        .filter(record -> record.value() == null)
+                        .count())
+                .isEqualTo(120);
+    }
+
+    @Test
+    void renamedAggregateOfAStream_retractsNothingAndWarns() {
+        Function<String, View> events =
+                store -> (orders, others) -> to(orders.toStream().groupByKey().count(Materialized.as(store)));
+        run(events.apply("first"), "o1=1");
+
+        run(events.apply("second"));
+
+        assertThat(table()).hasToString("{o1=1}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newFilterWithoutAStore_warnsAndTheRemedyWorks(boolean hadOutput) {
+        run(hadOutput ? ORDERS : (orders, others) -> {}, "a=1", "b=0");
+
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0)), "b=");
+        assertThat(warnings)
+                .isNotEmpty()
+                .allMatch(line -> line.contains("output out is not " + (hadOutput ? "corrected" : "filled")));
+
+        warnings.clear();
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void savepointLacksTheAggregateOfAnExpiredStream_retractsNothingAndWarns() {
+        run((orders, others) -> {}, "o1=1");
+        Savepoint backup = save();
+        var builder = new StreamsBuilder();
+        to(builder.<String, Long>stream("events").groupByKey().count(Materialized.as("events")));
+        Topology counts = builder.build();
+        app.createTopic("events", 1);
+        write("events", "a=1");
+        run(counts);
+        LogTopics topics = app.cluster().topics();
+        topics.deleteRecordsBefore(topics.endOffsets(List.of(new TopicPartition("events", 0))));
+
+        restore(backup);
+        run(counts);
+
+        assertThat(table()).hasToString("{a=1}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void newJoinIntoAChosenTopic_warns() {
+        run((orders, others) -> {}, "a=1");
+
+        run((orders, others) -> orders.join(others, Long::sum).toStream().to((key, value, context) -> "out"));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output chosen-topics(orders+others) is not filled"));
+    }
+
+    static Stream<Named<View>> otherWaysOfAMapping() {
+        return Stream.of(
+                Named.of("a filter instead", (orders, others) -> to(orders.filter((order, product) -> product > 0))),
+                Named.of(
+                        "a filter behind toStream",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .filter((order, product) -> true)
+                                .to("out")),
+                Named.of(
+                        "another key",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream((order, product) -> order + "!")
+                                .to("out")),
+                Named.of(
+                        "a partitioner",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .to("out", Produced.streamPartitioner((topic, key, value, count) -> Optional.empty()))),
+                Named.of(
+                        "another key serde",
+                        (orders, others) -> orders.mapValues(product -> product)
+                                .toStream()
+                                .to(
+                                        "out",
+                                        Produced.keySerde(Serdes.serdeFrom(
+                                                (topic, key) -> key.getBytes(StandardCharsets.UTF_16),
+                                                Serdes.String().deserializer())))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherWaysOfAMapping")
+    void wayToTheOutputChanges_warns(View changed) {
+        run(MAPPED, "a=1", "b=0");
+
+        run(changed);
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void peekAndAnExplicitDefaultSerde_doNotWarn() {
+        run(MAPPED, "a=1");
+
+        run((orders, others) -> orders.mapValues(product -> product)
+                .toStream()
+                .peek((order, product) -> {})
+                .to("out", Produced.keySerde(Serdes.String())));
+
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void outerJoinBecomesAnInnerJoin_warns() {
+        run((orders, others) -> to(orders.outerJoin(others, (order, other) -> 1L)), "a=1");
+
+        run((orders, others) -> to(orders.join(others, (order, other) -> 1L)));
+
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void storedLeftJoinBecomesAnInnerJoin_warnsOfItsStore() {
+        run((orders, others) -> to(orders.leftJoin(others, (order, other) -> 1L, Materialized.as("joined"))), "a=1");
+        Topology inner =
+                build((orders, others) -> to(orders.join(others, (order, other) -> 1L, Materialized.as("joined"))));
+
+        assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(inner)))
+                .anyMatch(line -> line.contains("store joined keeps its rows"));
+    }
+
+    @Test
+    void fillOfAnotherStoreFollowsTheWarning_givenUpOutputKeepsItsRows() {
+        giveUpOutputWhileCorrectionsAreOwed();
+
+        run((orders, others) -> {
+            joinedWithEvents("mapped", "second").add(orders, others);
+            others.mapValues(product -> product, Materialized.as("unrelated"));
+        });
+
+        assertThat(table()).hasToString("{o1=1, o2=1}");
+    }
+
+    @Test
+    void fillOfItsOwnStoreFollowsTheWarning_givenUpOutputGetsTheKeysOfTheRestore() {
+        giveUpOutputWhileCorrectionsAreOwed();
+        write("orders", "o2=");
+        write("others", "o1=1");
+
+        run(joinedWithEvents("renamed", "second"));
+
+        assertExactly("{o1=1}");
+    }
+
+    /** Leaves the key o2 of a restore owed to "copy", but not to "out", whose join has a store that starts empty. */
+    private void giveUpOutputWhileCorrectionsAreOwed() {
+        app.createTopic("copy", 1);
+        write("others", "o1=1", "o2=1");
+        run(joinedWithEvents("mapped", "first"), "o1=1");
+        Savepoint backup = save();
+        run(joinedWithEvents("mapped", "first"), "o2=2");
+        restore(backup);
+        Supplier<Set<String>> owed = () -> SimulatedImage.of(app.cluster(), "app")
+                .deployment()
+                .corrections()
+                .outputs();
+        note(Warnings.of(DeploymentReport.class, () -> app.deploy(build(joinedWithEvents("mapped", "second")))));
+        app.interruptWhen(() -> !owed.get().isEmpty());
+        app.stop(true);
+        assertThat(owed.get()).containsExactly("copy");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        warnings.clear();
+    }
+
+    private static View joinedWithEvents(String mapping, String events) {
+        return (orders, others) -> {
+            KTable<String, Long> counts = orders.mapValues(product -> product, Materialized.as(mapping))
+                    .groupBy(KeyValue::pair, Grouped.as("by-order"))
+                    .count(Materialized.as("counts"));
+            counts.toStream().to("copy");
+            to(counts.join(others.toStream().groupByKey().count(Materialized.as(events)), (count, any) -> count));
+        };
+    }
+
+    @Test
+    void mappingBecomesAFilterWithAStore_isCorrected() {
+        run(MAPPED, "a=1", "b=0");
+
+        run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
+
+        assertExactly("{a=1}");
+    }
+
+    @Test
+    void removedOutputReturnsUnderANewId_warns() {
+        View joined = (orders, others) -> to(orders.leftJoin(others, (order, other) -> order));
+        run(joined, "o1=1");
+        run((orders, others) -> {}, "o1=");
+        Savepoint backup = save();
+        app.rename("moved");
+        app.savepoints().restore(backup, RestoreOptions.defaults());
+        run((orders, others) -> {});
+
+        run(joined);
+
+        assertThat(warnings).anyMatch(line -> line.matches(".*output out is not corrected.* already has records.*"));
+    }
+
+    @Test
+    void filterAfterARestoreUnderANewId_noWarningAboutAnEarlierRelease() {
+        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
+        run(positive, "b=0");
+        forgetOutputs(store -> store);
+
+        run(positive);
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void filterAfterAReleaseThatRecordedNoOperators_warnsAtTheFirstStart() {
+        run(ORDERS, "b=0");
+        forgetOutputs(SimulatedSavepoint::ofEarlierRelease);
+        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
+
+        run(positive);
+        assertThat(warnings).anyMatch(line -> line.contains("if this deployment has changed the operators [filter]"));
+
+        warnings.clear();
+        run(positive);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void restoreReplacesTheRowsOfADatabaseSink_namesIt() {
+        var sink = new InMemorySink<String, Long>();
+
+        restore(backupWithoutSecondOrder((orders, others) -> orders.writeTo("mirror", sink)));
+
+        assertThat(warnings).singleElement().asString().contains("output mirror-", "an empty database table");
+    }
+
+    @Test
+    void anotherProducerHasTheKey_restoreNamesTheSettingThatKeepsItsRow() {
+        close();
+        settings.put("deployment.accepted.changes", "output:out");
+        createTopics();
+        Savepoint backup = backupWithoutSecondOrder(ORDERS);
+        write("out", "o2=7");
+
+        assertThat(app.savepoints().restore(backup, OVERWRITE))
+                .anyMatch(line -> line.contains("other producers") && line.contains("output:TOPIC"));
+
+        run(ORDERS);
+
+        assertThat(table()).hasToString("{o1=1, o2=7}");
+        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+    }
+
+    @Test
+    void formerRowIsTooOldForTheOutput_itsTombstoneGetsALaterTimestamp() {
+        long maxAgeMs = Duration.ofDays(90).toMillis();
+        run(counts("first", "p"), "o1=1");
+        app.cluster().topics().delete("out");
+        app.cluster()
+                .topics()
+                .create(new TopicSpec("out", 1, Map.of("message.timestamp.before.max.ms", Long.toString(maxAgeMs))));
+
+        run(counts("second", "q"));
+
+        assertThat(app.read("out"))
+                .filteredOn(record -> record.value() == null)
+                .singleElement()
+                .matches(tombstone ->
+                        tombstone.timestamp() > app.cluster().timeline().nowMs() - maxAgeMs);
+    }
+
+    /** Leaves o2 in the output, and its deletion unread. */
+    private Savepoint backupWithoutSecondOrder(View view) {
+        run(view, "o1=1");
+        Savepoint backup = save();
+        run(view, "o2=2");
+        write("orders", "o2=");
+        return backup;
+    }
+
+    private void forgetOutputs(UnaryOperator<StateDescription> description) {
+        try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
+            new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
+                    .updateIfNeeded(recorded -> new Deployment(
+                            Maps.transformValues(recorded.stores(), description::apply),
+                            Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.streamwright.replay;
+
+import static com.google.common.base.Preconditions.checkState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.runtime.AppHarness;
+import io.streamwright.runtime.InMemoryTempDir;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The manual's whole recipe: skip, fix the code, replay. */
+@Tag("slow")
+final class ReplayAfterFixTest {
+    private static final String[] RECIPE = {
+        "errors.skip.scope",
+        "record",
+        "errors.dead.letter.queue.topic.name",
+        "dead",
+        "processing.exception.handler",
+        LogAndContinueProcessingExceptionHandler.class.getName()
+    };
+
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final KStream<String, String> in = builder.stream("in");
+    private AppHarness harness;
+    private volatile boolean isFixed;
+
+    @BeforeEach
+    void createTopics(@TempDir(factory = InMemoryTempDir.class) Path directory) {
+        harness = new AppHarness(directory);
+        List.of("in", "out", "dead").forEach(topic -> harness.createTopic(topic, 1));
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @Test
+    void creditFailsAfterTheDebit_transferIsDebitedOnce() throws InterruptedException {
+        in.groupByKey()
+                .aggregate(
+                        () -> "0",
+                        (payer, transfer, cents) ->
+                                Long.toString(Long.parseLong(cents) - Long.parseLong(transfer.substring(4))))
+                .toStream()
+                .to("out");
+        in.foreach((payer, transfer) -> checkState(isFixed || !transfer.startsWith("zoe")));
+        harness.write("in", "ann", "bob 10", "ann", "zoe 20", "ann", "bob 5");
+        Topology topology = builder.build();
+
+        assertThat(run(topology)).endsWith("ann=-15");
+        assertThat(fixAndReplay()).isOne();
+        assertThat(run(topology)).endsWith("ann=-35");
+    }
+
+    @Test
+    void resultOfAWindowFails_recordThatClosedItCountsOnce() throws InterruptedException {
+        in.groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1)))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .reduce(String::concat)
+                .toStream((window, value) -> window.key())
+                .peek((key, value) -> checkState(isFixed || !key.equals("ann")))
+                .to("out");
+        harness.write(
+                "in",
+                List.of(
+                        new ProducerRecord<>("in", 0, 0L, "ann", "1"),
+                        new ProducerRecord<>("in", 0, 5_000L, "cat", "3")));
+        Topology topology = builder.build();
+        run(topology);
+
+        assertThat(harness.read("dead")).containsExactly("ann=1@0");
+        assertThat(fixAndReplay()).isZero();
+        harness.write("in", List.of(new ProducerRecord<>("in", 0, 9_000L, "end", "0")));
+        assertThat(run(topology)).containsExactly("cat=3");
+    }
+
+    @Test
+    void recordFailsBehindDistinct_itsCopyComesOut() throws InterruptedException {
+        in.distinct(Duration.ofSeconds(9))
+                .peek((key, value) -> checkState(isFixed))
+                .to("out");
+        harness.write("in", "ann", "1");
+        Topology topology = builder.build();
+
+        assertThat(run(topology)).isEmpty();
+        assertThat(fixAndReplay()).isOne();
+        assertThat(run(topology)).containsExactly("ann=1");
+    }
+
+    private List<String> run(Topology topology) throws InterruptedException {
+        harness.runToEnd(topology, RECIPE);
+        return Lists.transform(harness.read("out"), record -> record.substring(0, record.indexOf('@')));
+    }
+
+    private long fixAndReplay() {
+        isFixed = true;
+        return DeadLetterQueue.of(harness.settings(RECIPE)).replay(any -> true);
+    }
+}
