@@ -15,6 +15,7 @@ import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
 import io.streamwright.topology.TopicRef;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,20 +88,30 @@ final class GraphAnalysis {
 
     /** Returns the topics of the user whose records reach a node. */
     Set<String> inputsBefore(String node) {
-        return Maps.filterKeys(nodes, flow.to(Set.of(node))::contains).values().stream()
-                .flatMap(before -> before.topics().stream())
+        return topicsOf(flow.to(Set.of(node)));
+    }
+
+    /** Returns the topics of the user that a node's records reach. */
+    Set<String> outputsBehind(String node) {
+        return topicsOf(flow.from(node));
+    }
+
+    private Set<String> topicsOf(Set<String> names) {
+        return Maps.filterKeys(nodes, names::contains).values().stream()
+                .flatMap(node -> node.topics().stream())
                 .filter(topic -> !topic.internal())
                 .map(TopicRef::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Counts the results of {@code toTable} on some inputs that have no store. */
-    long unstoredTablesOn(Set<String> inputs) {
+    /** Returns the outputs of each {@code toTable} that has no store, and reads one of some inputs. */
+    Set<String> outputsOfUnstoredTablesOn(Set<String> inputs) {
         return tables.all().stream()
                 .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
                         && table.store().isEmpty()
-                        && inputsBefore(table.node()).equals(inputs))
-                .count();
+                        && !Collections.disjoint(inputsBefore(table.node()), inputs))
+                .flatMap(table -> outputsBehind(table.node()).stream())
+                .collect(Collectors.toSet());
     }
 
     StoreOperator operatorOf(String store, StateDescription record) {

@@ -63,6 +63,8 @@ final class Matching {
         this.now = now;
         this.before = new TreeMap<>(recorded.inUse());
         unrecorded.forEach(store -> before.put(store, EarlierReleases.unrecorded(present(store))));
+        now.forEach((store, present) ->
+                recorded.withoutDescription(present).ifPresent(former -> before.put(store, former)));
         this.commonOutputs = Set.copyOf(Sets.intersection(outputsOf(before), outputsOf(now)));
         Sets.intersection(before.keySet(), now.keySet()).stream()
                 .filter(store -> !canChangeHands(store))
@@ -70,8 +72,9 @@ final class Matching {
         boolean hasPaired = true;
         while (hasPaired) {
             hasPaired = pairUnique((former, present) -> !commonOutputsOf(former).isEmpty())
-                    || pairUnique(
-                            (former, present) -> former.isUnnamed() == present.isUnnamed() && former.fits(present));
+                    || pairUnique((former, present) -> former.isUnnamed() == present.isUnnamed()
+                            && former.fits(present)
+                            && !gainsOrLosesLookAlike(former));
         }
     }
 
@@ -115,6 +118,12 @@ final class Matching {
             }
         });
         return pairs.size() > known;
+    }
+
+    /** A look-alike can have taken over the structure of an operator that has got another step. */
+    private boolean gainsOrLosesLookAlike(StoreOperator former) {
+        return before.values().stream().filter(former::looksLike).count()
+                != now.values().stream().filter(former::looksLike).count();
     }
 
     private boolean mayBeOne(StoreOperator former, StoreOperator present) {
@@ -264,11 +273,13 @@ final class Matching {
                         && former.sharesSourceWith(present(store)));
     }
 
-    /** Returns the removed stores with generated names that the outputs show to have been those of a present store's operator. */
+    /** Returns the removed stores with generated names whose operators are of the same kind as a present store's, and had its outputs or also none. */
     List<StoreOperator> unnamedPredecessorsOf(String store) {
         StoreOperator present = present(store);
         return possiblePredecessorsOf(store)
-                .filter(former -> former.isUnnamed() && haveOutputsMoved(former.store(), store))
+                .filter(former -> former.isUnnamed() && haveSameKindOfRows(former, present))
+                .filter(former -> haveOutputsMoved(former.store(), store)
+                        || (former.outputs().isEmpty() && present.outputs().isEmpty()))
                 .filter(former ->
                         former.derivation().isPresent() == present.derivation().isPresent()
                                 && (former.method().isEmpty() || former.method().equals(present.method()))
@@ -276,10 +287,14 @@ final class Matching {
                 .toList();
     }
 
-    /** Returns whether a {@code toTable} with a store has run without one; empty if that is not on record. */
-    Optional<Boolean> hadNoStore(TableOperator table) {
+    /** Returns whether the outputs of a {@code toTable} with a store show that it has run without one. */
+    boolean hadNoStore(TableOperator table) {
         Set<String> inputs = graph.inputsBefore(table.node());
-        return recorded.graph().map(former -> former.unstoredTablesOn(inputs) > graph.unstoredTablesOn(inputs));
+        Set<String> outputs =
+                Sets.difference(graph.outputsBehind(table.node()), graph.outputsOfUnstoredTablesOn(inputs));
+        return recorded.graph()
+                .filter(former -> !Collections.disjoint(former.outputsOfUnstoredTablesOn(inputs), outputs))
+                .isPresent();
     }
 
     /** Returns whether instances of the previous deployment have the same stores, so that the group admits them. */

@@ -60,7 +60,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
             String name, StateDescription old, @Nullable StateDescription next, Matching matching) {
         if (next == null) {
             return Optional.of(
-                    "is no longer in the topology. Keep its operator, and name it so that the store keeps this name");
+                    "is no longer in the topology. Keep its operator in its place in the code, or name it so that the store keeps this name");
         }
         if (old.emitsOnClose() && !next.emitsOnClose()) {
             return Optional.of("its aggregation would emit only those that change again. Keep the emit strategy");

@@ -33,6 +33,12 @@ public final class RecordedOperators {
         return Optional.ofNullable(all.get(store));
     }
 
+    /** Returns the former operator of a present store that only the graph has, as after a partial reset. */
+    Optional<StoreOperator> withoutDescription(StoreOperator present) {
+        return graph.filter(known -> known.hasStore(present.store()) && !all.containsKey(present.store()))
+                .map(known -> known.operatorOf(present.store(), present.record()));
+    }
+
     Map<String, StoreOperator> inUse() {
         return Maps.filterValues(all, operator -> !operator.record().isOrphaned());
     }

@@ -119,7 +119,8 @@ record StoreCheck(
             report.incompatible(
                     Kind.STATE,
                     name,
-                    "it would start empty, although the operator that writes " + now.outputs()
+                    "it would start empty, although its operator"
+                            + (now.outputs().isEmpty() ? "" : ", which writes " + now.outputs() + ",")
                             + " has its rows in store " + String.join(" or ", former) + ". Give the store that name "
                             + Advice.howToName(now));
         } else {
@@ -135,18 +136,17 @@ record StoreCheck(
                 facts.consumed().keySet())) {
             return;
         }
-        Optional<Boolean> hadNoStore = matching.hadNoStore(table);
-        if (hadNoStore.isEmpty()) {
-            report.doubtful(
-                    name,
-                    "is not filled with the rows of " + inputs
-                            + " that were already consumed. If its toTable has run before, " + Advice.RECOMPUTE);
-        } else if (hadNoStore.get()) {
+        if (matching.hadNoStore(table)) {
             report.incompatible(
                     Kind.STATE,
                     name,
                     "its toTable has run without a store, so the table would lack the rows of " + inputs
                             + " that were already consumed. To get them, " + Advice.RECOMPUTE);
+        } else {
+            report.doubtful(
+                    name,
+                    "is not filled with the rows of " + inputs + " that were already consumed. If you need them, "
+                            + Advice.RECOMPUTE);
         }
     }
 

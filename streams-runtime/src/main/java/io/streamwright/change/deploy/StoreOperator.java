@@ -41,6 +41,19 @@ record StoreOperator(
                 .map(rows -> Set.copyOf(Collections2.transform(rows.keyedBy(), GeneratedNames::withoutNumbers)));
     }
 
+    /** Returns whether another may differ only in its functions, and in the steps around it that change no table. */
+    boolean looksLike(StoreOperator other) {
+        return isNamedLike(other)
+                && sharesSourceWith(other)
+                && outputs().equals(other.outputs())
+                && (method.isEmpty() || method.equals(other.method))
+                && derivation
+                        .map(own -> other.derivation
+                                .filter(its -> its.kinds().equals(own.kinds()))
+                                .isPresent())
+                        .orElse(true);
+    }
+
     boolean sharesSourceWith(StoreOperator other) {
         return !Collections.disjoint(record.sources(), other.record.sources());
     }

@@ -89,7 +89,11 @@ final class StageRun implements AutoCloseable {
         if (applies) {
             long timestamp = ageLimit.isPresent() ? within(ageLimit.get(), rowMs) : rowMs;
             switch (stage.action()) {
-                case CLEAR -> write(key, null, timestamp);
+                case CLEAR ->
+                    write(
+                            key,
+                            countReaders.filter(CountReaders::keepsEmptyGroups).isPresent() ? EMPTY_COUNT : null,
+                            timestamp);
                 case COMPUTE -> write(key, value, timestamp);
                 case SEND, SEND_OPEN, REFRESH ->
                     router.send(
@@ -130,14 +134,14 @@ final class StageRun implements AutoCloseable {
             return;
         }
         Object old = before.value();
-        if (countReaders.isEmpty()) {
+        if (countReaders.isEmpty() || value != null) {
             forward(key, value, old, timestamp);
             return;
         }
         if (!EMPTY_COUNT.equals(old)) {
             router.skipping(countReaders.get().others(), () -> forward(key, EMPTY_COUNT, old, timestamp));
         }
-        router.skipping(countReaders.get().streamOperators(), () -> forward(key, value, old, timestamp));
+        router.skipping(countReaders.get().streamOperators(), () -> forward(key, null, old, timestamp));
     }
 
     private void forward(Object key, @Nullable Object value, @Nullable Object old, long timestamp) {

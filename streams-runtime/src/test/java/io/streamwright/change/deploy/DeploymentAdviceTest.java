@@ -169,19 +169,52 @@ final class DeploymentAdviceTest extends VersionsFixture {
         assertThat(warningsOf(latestOrders(true))).contains("is not filled with the rows of [orders]", RESET);
     }
 
-    @Test
-    void toTableIsNew_startsEmpty() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void toTableIsNew_startsEmptyWithAWarning(boolean replacesAnother) {
         run(latestOrders(false));
         harness.write("orders", "o2", "ann bob");
 
         String warnings = warningsOf(builder -> {
             KStream<String, String> orders = builder.stream("orders");
-            orders.toTable().toStream().to("a");
+            if (!replacesAnother) {
+                orders.toTable().toStream().to("a");
+            }
             to("b", orders.toTable(Materialized.as("later")));
         });
 
-        assertThat(warnings).doesNotContain("store later");
+        assertThat(warnings).contains("store later is not filled");
         assertThat(table("b")).isEqualTo("{o2=ann bob}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void toTableGetsAStoreAmongOtherChanges_isRefused(boolean merges) {
+        run(latestOrders(false));
+
+        assertRefused(
+                builder -> {
+                    KStream<String, String> orders = builder.stream("orders");
+                    (merges ? orders.merge(builder.stream("events")) : orders)
+                            .toTable(Materialized.as("latest"))
+                            .toStream()
+                            .to("a");
+                    orders.toTable().toStream().to("b");
+                },
+                "store latest: its toTable has run without a store");
+    }
+
+    @Test
+    void unnamedSumWithoutAFixedOutputWouldStartAgain_isRefused() {
+        Function<Boolean, Consumer<StreamsBuilder>> version = peeks -> builder -> events(builder, peeks)
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .to((key, sum, context) -> "a");
+        harness.write("events", "ann", "3");
+        run(version.apply(false));
+
+        assertRefused(version.apply(true), "although its operator has its rows in store " + FIRST_SUM);
     }
 
     @Test

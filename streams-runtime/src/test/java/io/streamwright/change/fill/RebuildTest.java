@@ -28,6 +28,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.reset.ApplicationReset;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.SimulatedSavepoint;
@@ -273,20 +274,75 @@ final class RebuildTest extends VersionsFixture {
     }
 
     @Test
-    void twinWithAnotherStructureIsAppended_firstTableIsNotRebuilt() {
+    void twinOfAnotherMethodIsAppended_firstTableIsNotRebuilt() {
         List<Long> counts = new CopyOnWriteArrayList<>();
         Function<Boolean, Consumer<StreamsBuilder>> version = hasTwin -> builder -> {
             KTable<String, String> orders = orders(builder);
             orders.groupBy(KeyValue::pair).count().toStream().foreach((id, count) -> counts.add(count));
             if (hasTwin) {
-                orders.groupBy(KeyValue::pair).reduce((old, next) -> next, (row, old) -> row);
-                orders.groupBy(KeyValue::pair).count();
+                orders.groupBy(KeyValue::pair).aggregate(() -> "", (id, row, old) -> row, (id, row, old) -> old);
             }
         };
         run(version.apply(false));
 
         assertThat(warningsOf(version.apply(true))).doesNotContain("another operator");
         assertThat(counts).containsExactly(1L);
+    }
+
+    @Test
+    void twinTakesTheStructureOfAnOperatorThatGetsAnotherStep_bothAreRebuilt() {
+        Map<String, Long> buyers = new ConcurrentHashMap<>();
+        BiFunction<KTable<String, String>, Integer, KStream<String, Long>> counts =
+                (orders, person) -> orders.groupBy((id, order) -> KeyValue.pair(person(order, person), id))
+                        .count()
+                        .toStream();
+        run(builder -> counts.apply(orders(builder), 0).foreach((seller, count) -> {}));
+        harness.write("orders", "o2", "ann bob");
+
+        run(builder -> {
+            KTable<String, String> orders = orders(builder);
+            counts.apply(orders, 1).foreach(buyers::put);
+            counts.apply(orders, 0).filter((seller, count) -> true).foreach((seller, count) -> {});
+        });
+
+        assertThat(buyers).isEqualTo(Map.of("ann", 1L, "bob", 1L));
+    }
+
+    @Test
+    void partialResetEmptiesOneOfTwoTwins_theOtherIsNotDoubted() {
+        harness.write("events", "ann", "x");
+        run(tallies("a a"));
+
+        ApplicationReset.of(harness.settings())
+                .deletingOnly(Set.of("app-" + FIRST_STORE + "-changelog"))
+                .run();
+
+        assertThat(warningsOf(tallies("a a"))).doesNotContain("another operator");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void countIsRebuiltBeforeAnotherStore_streamOperatorsGetZero(boolean suppresses) {
+        IntFunction<Consumer<StreamsBuilder>> version = person -> builder -> {
+            KTable<String, Long> counts = orders(builder)
+                    .mapValues(order -> person(order, person), Materialized.as("clean-" + person))
+                    .groupBy((id, name) -> KeyValue.pair(name, id))
+                    .count(Materialized.as("counts"));
+            KTable<String, ?> next = suppresses
+                    ? counts.suppress(Suppressed.untilTimeLimit(Duration.ZERO, Suppressed.BufferConfig.unbounded())
+                            .withName("calm"))
+                    : counts.mapValues(count -> count.toString(), Materialized.as("texts"));
+            next.toStream().mapValues(count -> count.toString()).to("a");
+        };
+        run(version.apply(0));
+
+        run(version.apply(1));
+
+        assertThat(table("a")).isEqualTo("{ann=1, bob=0}");
+
+        run(version.apply(0));
+
+        assertThat(table("a")).isEqualTo("{ann=0, bob=1}");
     }
 
     @Test
