@@ -94,7 +94,10 @@ final class BaseTables {
     }
 
     private static boolean isPlainStore(View view) {
-        return view.isStored() && (view.operator() == Operator.SOURCE || view.operator() == Operator.STREAM_SUM);
+        return view.isStored()
+                && (view.operator() == Operator.SOURCE
+                        || view.operator() == Operator.TO_TABLE
+                        || view.operator() == Operator.STREAM_SUM);
     }
 
     void begin(SimulatedApp simulated) {
@@ -110,7 +113,7 @@ final class BaseTables {
 
     /** Creates a table's topic. That of a versioned table must keep its history. */
     void createIfMissing(View source) {
-        createIfMissing(source.name(), choices.has(Feature.CLEANING) && source.operator() == Operator.SOURCE);
+        createIfMissing(source.name(), choices.has(Feature.CLEANING) && source.operator() != Operator.VERSIONED_SOURCE);
     }
 
     /** Creates an input topic with a backlog. */

@@ -37,6 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
 
+    /** The features of lifetimes with which the seeds below have found their errors. Later ones would give them other versions. */
+    private static final String EARLIER_LIFETIME = ",LIFETIME,-TO_TABLES,-INSERTED_STEPS,-COUNT_READERS";
+
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
@@ -207,14 +210,14 @@ final class BatchOracleTest {
     @Tag("slow")
     void savedKeysAreNotThoseOfTheCompactedInput_restoreAsksNothing(
             @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(8, ",LIFETIME,-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS,-LOST_INPUT", directory);
+        check(8, EARLIER_LIFETIME + ",-STREAMS,-ACLS,-DRY_RUNS,-BACKLOGS,-LOST_INPUT", directory);
     }
 
     @Test
     @Tag("slow")
     void deploymentReturnsToAStoreThatARescaleLeftOrphaned_startsAfterTheAdvice(
             @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(7_303_171, ",LIFETIME,-STREAMS", directory);
+        check(7_303_171, EARLIER_LIFETIME + ",-STREAMS", directory);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -237,7 +240,7 @@ final class BatchOracleTest {
     })
     void seedThatFoundAnErrorAmongAllActions_passes(
             String situation, long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        assertThat(Trial.run(new Choices(seed, Feature.parse("all,LIFETIME"), any -> true), directory))
+        assertThat(Trial.run(new Choices(seed, Feature.parse("all" + EARLIER_LIFETIME), any -> true), directory))
                 .as(situation)
                 .isEmpty();
     }
@@ -248,7 +251,7 @@ final class BatchOracleTest {
     @KafkaNames.OddSeeds
     void taskReturnsAfterItsOtherOwnerHasLostAMarker_markerIsWritten(
             long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        check(seed, ",LIFETIME,SWITCHES", directory);
+        check(seed, EARLIER_LIFETIME + ",SWITCHES", directory);
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {

@@ -117,6 +117,12 @@ enum Feature {
     LENIENT(3),
     /** Aggregations and joins may have generated store names, and new operators are inserted before others. */
     UNNAMED(4),
+    /** Some tables are made from their topics with {@code toTable}. */
+    TO_TABLES(4),
+    /** A deployment may put a {@code peek} before an operator, or remove it. That renumbers the generated names. */
+    INSERTED_STEPS(4),
+    /** A stream operator behind each count fails on a null. */
+    COUNT_READERS(2),
     /** A renamed store may come with another selector of groups or foreign keys. */
     FIXED_SELECTORS(2),
     /** A filter is put between a table and its existing output. */

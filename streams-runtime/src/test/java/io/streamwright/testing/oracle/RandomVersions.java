@@ -48,7 +48,8 @@ final class RandomVersions {
                     Operator.STREAM_SUM,
                     Operator.STREAM_SUM,
                     Operator.WINDOWED_SUM));
-            View base = draw("base" + index, operator, List.of(), dice);
+            View base = draw(
+                    "base" + index, operator == Operator.SOURCE ? sourceOf("base" + index) : operator, List.of(), dice);
             version = index == 1 || choices.takes(base.name()) ? version.with(base) : version;
         }
         for (int index = dice.between(0, 3); index > 0; index--) {
@@ -56,6 +57,12 @@ final class RandomVersions {
             version = choices.takes(name) ? add(version, name, choices.dice(name)) : version;
         }
         return version;
+    }
+
+    private Operator sourceOf(String name) {
+        return choices.has(Feature.TO_TABLES) && !choices.dice(name + "-source").oneIn(3)
+                ? Operator.TO_TABLE
+                : Operator.SOURCE;
     }
 
     /** Returns an earlier version, or the last one with a few changes. */
@@ -75,6 +82,9 @@ final class RandomVersions {
         Dice dice = choices.dice(step);
         View view = dice.pickRecent(version.views(), View::name);
         int kind = dice.between(0, 15);
+        if (choices.has(Feature.INSERTED_STEPS) && dice.oneIn(3)) {
+            return version.withPeekToggled(dice.pickByName(version.views(), View::name));
+        }
         if (choices.has(Feature.OUTPUT_FILTERS) && dice.oneIn(4)) {
             return version.withOutputFilter(view);
         }
@@ -89,7 +99,7 @@ final class RandomVersions {
         }
         if (kind < 5
                 && view.isStored()
-                && !view.operator().readsStream()
+                && !view.operator().collectsStream()
                 && (kind == 0 || !view.inputs().isEmpty())) {
             return version.with(view.renamed(++renames));
         }
@@ -99,7 +109,7 @@ final class RandomVersions {
         if ((kind == 7 || kind == 8) && !view.inputs().isEmpty()) {
             return version.with(storedIfPossible(view, !view.isStored()));
         }
-        return kind == 9 ? version.with(draw(step, Operator.SOURCE, List.of(), dice)) : add(version, step, dice);
+        return kind == 9 ? version.with(draw(step, sourceOf(step), List.of(), dice)) : add(version, step, dice);
     }
 
     /** Renames the store of a derived table, if there is one. That is how the manual fixes a bug. */
@@ -147,7 +157,7 @@ final class RandomVersions {
 
     private View draw(String name, Operator operator, List<String> inputs, Dice dice) {
         int variant = dice.between(0, View.VARIANTS - 1);
-        boolean stored = !dice.oneIn(inputs.isEmpty() ? 8 : 2);
+        boolean stored = !dice.oneIn(inputs.isEmpty() && operator != Operator.TO_TABLE ? 8 : 2);
         boolean aggregates = operator.regroups() || operator == Operator.STREAM_SUM;
         if (choices.has(Feature.UNNAMED) && aggregates && !dice.oneIn(3)) {
             return new View(name, operator, inputs, variant, 0, false, false);

@@ -33,7 +33,7 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                     || next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
         }
         return followsRenumberedStore(finding)
-                || wouldEmptyUnnamedSum(finding, running)
+                || wouldEmptyUnnamedStore(finding, running)
                 || followsRenamedTable(finding, running)
                 || deployed.stream()
                         .anyMatch(
@@ -52,14 +52,14 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                 && next.views().stream()
                         .anyMatch(view -> names(finding, view)
                                 && next.dependsOn(
-                                        view, base -> base.operator().readsStream() && base.hasGeneratedStore()));
+                                        view, base -> base.operator().collectsStream() && base.hasGeneratedStore()));
     }
 
-    /** The finding must name the output of a sum that both versions have. */
-    private boolean wouldEmptyUnnamedSum(String finding, Version running) {
+    /** The finding must name the output of a table that both versions have. */
+    private boolean wouldEmptyUnnamedStore(String finding, Version running) {
         return finding.contains("it would start empty")
                 && running.views().stream()
-                        .anyMatch(view -> view.operator().readsStream()
+                        .anyMatch(view -> view.operator().collectsStream()
                                 && view.hasGeneratedStore()
                                 && next.find(view.name()).isPresent()
                                 && finding.contains(view.output()));
@@ -92,6 +92,9 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
                         && !view.isStored()
                         && finding.startsWith(
                                 view.operator().readsStream() ? "  store KSTREAM-REDUCE" : "  store KTABLE-AGGREGATE"))
+                || (view.operator() == Operator.TO_TABLE
+                        && !view.isStored()
+                        && finding.startsWith("  store KSTREAM-TOTABLE"))
                 || (view.operator() == Operator.FOREIGN_KEY_JOIN
                         && !view.isStored()
                         && finding.startsWith("  store KTABLE-FK-JOIN-OUTPUT"));

@@ -16,17 +16,23 @@ import java.util.stream.Stream;
  *
  * @param views the tables, each after its inputs
  * @param filtered the names of those that have a filter before their output
+ * @param peeked the names of those that have a {@code peek} before them
  */
-record Version(List<View> views, Set<String> filtered) {
-    static final Version EMPTY = new Version(List.of(), Set.of());
+record Version(List<View> views, Set<String> filtered, Set<String> peeked) {
+    static final Version EMPTY = new Version(List.of(), Set.of(), Set.of());
 
     Version {
         views = List.copyOf(views);
         filtered = ImmutableSortedSet.copyOf(filtered);
+        peeked = ImmutableSortedSet.copyOf(peeked);
     }
 
     Version withOutputFilter(View view) {
-        return new Version(views, Sets.union(filtered, Set.of(view.name())));
+        return new Version(views, Sets.union(filtered, Set.of(view.name())), peeked);
+    }
+
+    Version withPeekToggled(View view) {
+        return new Version(views, filtered, Sets.symmetricDifference(peeked, Set.of(view.name())));
     }
 
     Optional<View> find(String name) {
@@ -55,7 +61,7 @@ record Version(List<View> views, Set<String> filtered) {
     Version with(View view) {
         List<View> changed = new ArrayList<>(views);
         find(view.name()).ifPresentOrElse(old -> changed.set(views.indexOf(old), view), () -> changed.add(view));
-        return new Version(changed, filtered);
+        return new Version(changed, filtered, peeked);
     }
 
     /** Moves the last table directly behind its inputs, which renumbers the generated names of the tables that it passes. */
@@ -63,19 +69,20 @@ record Version(List<View> views, Set<String> filtered) {
         List<View> changed = new ArrayList<>(views);
         View last = changed.remove(views.size() - 1);
         changed.add(inputsOf(last).mapToInt(views::indexOf).max().orElse(-1) + 1, last);
-        return new Version(changed, filtered);
+        return new Version(changed, filtered, peeked);
     }
 
     /** Removes a table and those behind it. */
     Version without(View removed) {
         return new Version(
-                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList(), filtered);
+                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList(), filtered, peeked);
     }
 
     @Override
     public String toString() {
         return views.stream()
-                .map(view -> "\n    " + view + (filtered.contains(view.name()) ? ", output filtered" : ""))
+                .map(view -> "\n    " + view + (filtered.contains(view.name()) ? ", output filtered" : "")
+                        + (peeked.contains(view.name()) ? ", after a peek" : ""))
                 .collect(Collectors.joining());
     }
 }

@@ -28,6 +28,7 @@ import io.streamwright.testing.oracle.Batch.Join;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -50,11 +51,15 @@ final class VersionTopology {
     private final KStream<String, Long> stream;
     private final KStream<String, Long> neverSkipped;
     private final boolean skips;
+    private final boolean readsCounts;
+    private final Set<String> peeked;
     private final Bugs bugs;
     private final BaseTables bases;
     private final Runnable eachRow;
 
-    private VersionTopology(Choices choices, BaseTables bases, Bugs bugs, Runnable eachRow) {
+    private VersionTopology(Version version, Choices choices, BaseTables bases, Bugs bugs, Runnable eachRow) {
+        this.peeked = version.peeked();
+        this.readsCounts = choices.has(Feature.COUNT_READERS);
         this.eachRow = eachRow;
         this.bases = bases;
         this.bugs = bugs;
@@ -70,7 +75,7 @@ final class VersionTopology {
     /** Returns a topology whose groupings and foreign-key joins call {@code eachRow}. */
     static Topology of(
             Version version, Choices choices, BaseTables bases, Bugs bugs, Runnable eachRow, Properties settings) {
-        var topology = new VersionTopology(choices, bases, bugs, eachRow);
+        var topology = new VersionTopology(version, choices, bases, bugs, eachRow);
         version.views().forEach(view -> topology.add(view, version.filtered().contains(view.name())));
         for (View view : Lookups.tablesOf(version, choices)) {
             Lookups.addTo(topology.builder, view, topology.tables.get(view.name()));
@@ -116,6 +121,9 @@ final class VersionTopology {
     private KTable<?, Long> define(View view) {
         KTable<Object, Long> left = tables.get(Iterables.getFirst(view.inputs(), ""));
         KTable<Object, Long> right = tables.get(Iterables.getLast(view.inputs(), ""));
+        if (left != null && peeked.contains(view.name())) {
+            left.toStream().peek((key, value) -> {});
+        }
         return switch (view.operator()) {
             case SOURCE ->
                 view.isStored()
@@ -126,6 +134,8 @@ final class VersionTopology {
                         view.name(),
                         Materialized.<String, Long>as(
                                 Stores.persistentVersionedKeyValueStore(view.store(), RETENTION)));
+            case TO_TABLE ->
+                stepBefore(view, builder.stream(view.name(), failing(view))).toTable(store(view));
             case STREAM_SUM -> streamOf(view).groupByKey().reduce(Long::sum, store(view));
             case WINDOWED_SUM -> sumInWindows(view);
             case FILTER ->
@@ -148,7 +158,7 @@ final class VersionTopology {
                                         nullIfZero(sum + bugs.pass("adder of " + view.name(), value) * view.factor()),
                                 (key, value, sum) -> nullIfZero(sum - value * view.factor()),
                                 store(view));
-            case COUNT -> grouping(view, left).count(store(view)).filter((key, count) -> count != 0);
+            case COUNT -> read(grouping(view, left).count(store(view))).filter((key, count) -> count != 0);
             case JOIN -> join(view, left, right);
             case FOREIGN_KEY_JOIN -> joinByForeignKey(view, left, right);
         };
@@ -168,7 +178,18 @@ final class VersionTopology {
     }
 
     private KStream<String, Long> streamOf(View view) {
-        return BaseTables.takesReplays(view) ? stream : neverSkipped;
+        return stepBefore(view, BaseTables.takesReplays(view) ? stream : neverSkipped);
+    }
+
+    private KStream<String, Long> stepBefore(View view, KStream<String, Long> input) {
+        return peeked.contains(view.name()) ? input.peek((key, value) -> {}) : input;
+    }
+
+    private KTable<String, Long> read(KTable<String, Long> counts) {
+        if (readsCounts) {
+            counts.toStream().foreach((key, count) -> Objects.requireNonNull(count, "a count"));
+        }
+        return counts;
     }
 
     private KTable<?, Long> sumInWindows(View view) {

@@ -31,6 +31,7 @@ record View(
     enum Operator {
         SOURCE,
         VERSIONED_SOURCE,
+        TO_TABLE,
         STREAM_SUM,
         WINDOWED_SUM,
         FILTER,
@@ -43,11 +44,16 @@ record View(
         FOREIGN_KEY_JOIN;
 
         boolean readsTopic() {
-            return this == SOURCE || this == VERSIONED_SOURCE;
+            return this == SOURCE || this == VERSIONED_SOURCE || this == TO_TABLE;
         }
 
         boolean readsStream() {
             return this == STREAM_SUM || this == WINDOWED_SUM;
+        }
+
+        /** Returns whether its store starts empty under another name. */
+        boolean collectsStream() {
+            return readsStream() || this == TO_TABLE;
         }
 
         boolean transforms() {
@@ -90,8 +96,7 @@ record View(
 
     /** Returns whether it can have a store whose name changes with its position. */
     boolean hasGeneratedStore() {
-        return !isStored
-                && (operator.needsStore() || operator == Operator.SOURCE || operator == Operator.FOREIGN_KEY_JOIN);
+        return !isStored && (operator.needsStore() || operator.readsTopic() || operator == Operator.FOREIGN_KEY_JOIN);
     }
 
     /** Returns whether a stream operator stands between the table and its output. */
@@ -142,7 +147,7 @@ record View(
                         left,
                         Batch.map(left, (key, value) -> right.get(new RowKey(foreignKey(key, value)))),
                         UserCode::join);
-            case SOURCE, VERSIONED_SOURCE, STREAM_SUM, WINDOWED_SUM ->
+            case SOURCE, VERSIONED_SOURCE, TO_TABLE, STREAM_SUM, WINDOWED_SUM ->
                 throw new IllegalStateException(name + " is not derived");
         };
     }

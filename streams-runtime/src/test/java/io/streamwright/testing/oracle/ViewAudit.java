@@ -43,7 +43,7 @@ final class ViewAudit {
         concerned.clear();
         materialized.clear();
         for (View view : next.views()) {
-            Set<String> own = view.hasGeneratedStore() && !view.operator().readsTopic()
+            Set<String> own = view.hasGeneratedStore() && view.operator() != Operator.SOURCE
                     ? VersionTopology.storesOf(view, description)
                     : Set.of();
             boolean isRenumbered = !own.equals(generated.put(view.name(), own)) && !own.isEmpty();
