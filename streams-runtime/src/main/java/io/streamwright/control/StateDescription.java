@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a store that is saved in the application's deployment topic, so that later starts can detect
- * incompatible changes.
+ * The description of a store or an internal topic that is saved in the application's deployment topic, so that later starts can detect
+ * incompatible changes. Entries that are saved and reset with the state have this form too, with only {@link Notes}.
  *
  * <p>Stored as UTF-8 lines of {@code name=value}. Unknown names are ignored, so later versions can add some.
  *

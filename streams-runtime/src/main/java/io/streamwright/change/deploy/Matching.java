@@ -161,7 +161,6 @@ final class Matching {
             return Verdict.PASSED;
         }
         Set<String> twins = twinsOf(former);
-
         if (!isPairedWithAnother(store)
                 && !hasOnlyOtherOutputs(former, present)
                 && twins.stream().noneMatch(twin -> mayConfuse(store, twin))) {

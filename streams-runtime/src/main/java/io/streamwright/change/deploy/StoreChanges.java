@@ -18,7 +18,6 @@ import java.util.Set;
  * @param added those without a record or rows in a changelog
  * @param doubtful such stores that count as kept, because the application may have run with them and without a record
  * @param consumed the source nodes with a committed offset above 0, and their topics
- *
  */
 record StoreChanges(
         Map<String, StateDescription> before,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Named numbers that a task saves in the metadata of its committed offsets: event-time progress on repartition topics,
- * each operator's event time and the due times of punctuations.
+ * each operator's event time, the due times of punctuations, and the progress of other work.
  *
  * <p>A broker limits offset metadata, so each value is stored with a 64-bit fingerprint instead of its name.
  * The names are therefore part of the stored format.
