@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -63,7 +64,7 @@ final class GraphPages {
     static Optional<OperatorGraph> read(Map<String, StateDescription> records) {
         var text = new StringBuilder();
         for (int number = 0; records.containsKey(PREFIX + number); number++) {
-            Notes page = records.get(PREFIX + number).notes();
+            Notes page = Objects.requireNonNull(records.get(PREFIX + number)).notes();
             if (!page.get(FORMAT).equals(Optional.of(CURRENT_FORMAT))) {
                 break;
             }
