@@ -292,11 +292,11 @@ final class PendingWorkDeploymentTest {
     @Test
     void unnamedDelaysWithoutOutputsSwapPlaces_isRefused() throws InterruptedException {
         Operators filtered = stream -> {
-            DELAY.apply(stream.filter((key, value) -> true));
+            DELAY.apply(stream.filter((key, value) -> true)).foreach((key, value) -> {});
             return stream;
         };
         Operators mapped = stream -> {
-            DELAY.apply(stream.mapValues(value -> value));
+            DELAY.apply(stream.mapValues(value -> value)).foreach((key, value) -> {});
             return stream;
         };
         run(topology(filtered, mapped));
