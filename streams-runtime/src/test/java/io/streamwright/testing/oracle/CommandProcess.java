@@ -121,7 +121,11 @@ final class CommandProcess {
                         onStableOffsets.run();
                         app.runFor(dice.oneIn(3) ? 150 : 0); // long enough for a whole transaction
                     }
-                    return method.equals("tombstoneRetentionMs") && losesTombstones ? OptionalLong.of(0) : response;
+                    return method.equals("tombstoneRetentionMs")
+                                    && losesTombstones
+                                    && isCompacted((String) arguments[0])
+                            ? OptionalLong.of(0)
+                            : response;
                 }));
         return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
@@ -159,6 +163,15 @@ final class CommandProcess {
                 throw purged;
             }
         });
+    }
+
+    /** A broker has a retention of tombstones only for such a topic. */
+    private boolean isCompacted(String topic) {
+        return app.cluster()
+                .topics()
+                .describe(topic)
+                .filter(spec -> spec.config().getOrDefault("cleanup.policy", "").contains("compact"))
+                .isPresent();
     }
 
     private FetchedRecords withoutExpiredTombstones(FetchedRecords fetched) {
