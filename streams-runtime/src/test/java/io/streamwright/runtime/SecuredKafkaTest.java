@@ -533,7 +533,11 @@ final class SecuredKafkaTest {
         assertThat(harness.read(DeploymentTopic.nameFor(ID)))
                 .map(record -> record.substring(0, record.indexOf('=')))
                 .containsExactlyInAnyOrder(
-                        "application outputs", "application topics", "counted", "topic grouped-repartition");
+                        "application graph 0",
+                        "application outputs",
+                        "application topics",
+                        "counted",
+                        "topic grouped-repartition");
     }
 
     @Test
