@@ -43,6 +43,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
     void unnamedSumIsRenumberedAfterTheSavepoint_asksAlsoAfterARestart() {
         startOriginal(sums(in -> in), 111);
         restore(save());
+        acceptRenumberedSum();
         startShadow(sums(in -> in.filter((key, value) -> true)));
         shadow.stop(false);
         startShadow(sums(in -> in.filter((key, value) -> true)));
@@ -55,9 +56,14 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in));
         shadow.stop(false);
+        acceptRenumberedSum();
         startShadow(sums(in -> in.filter((key, value) -> true)));
 
         assertAsks("partial-state");
+    }
+
+    private void acceptRenumberedSum() {
+        shadow.changeSetting("deployment.accepted.changes", "state:KSTREAM-REDUCE-STATE-STORE-0000000002");
     }
 
     @Test

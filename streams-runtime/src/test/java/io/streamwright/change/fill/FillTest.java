@@ -346,7 +346,7 @@ final class FillTest {
                         .groupBy((key, product) -> KeyValue.pair(product, key))
                         .count())));
 
-        assertThat(table("new")).isEqualTo("{rum=1}");
+        assertThat(table("new")).isEqualTo("{jam=0, rum=1, tea=0}");
     }
 
     @Test
@@ -375,7 +375,7 @@ final class FillTest {
                 "old",
                 count(app.orders.filter((order, product) -> order.equals("o1"), Materialized.as("first")), "counts")));
 
-        assertThat(table("old")).isEqualTo("{tea=1}");
+        assertThat(table("old")).isEqualTo("{jam=0, tea=1}");
     }
 
     @Test
@@ -423,7 +423,7 @@ final class FillTest {
 
         run(second);
 
-        assertThat(table("new")).isEqualTo("{tea=3}");
+        assertThat(table("new")).isEqualTo("{jam=0, tea=3}");
     }
 
     @Test
@@ -498,7 +498,7 @@ final class FillTest {
 
         run(all.and(byProduct));
 
-        assertThat(List.of(table("old"), table("new"))).containsExactly("{jam=1, tea=2}", "{all=3}");
+        assertThat(List.of(table("old"), table("new"))).containsExactly("{jam=1, tea=2}", "{all=3, jam=0, tea=0}");
     }
 
     @Test
@@ -702,7 +702,7 @@ final class FillTest {
 
         run(countOf.apply(App::others).and(counting(() -> {})));
 
-        assertThat(List.of(table("old"), table("new"))).containsExactly("{rum=1}", "{jam=1, tea=2}");
+        assertThat(List.of(table("old"), table("new"))).containsExactly("{jam=0, rum=1, tea=0}", "{jam=1, tea=2}");
     }
 
     @Test
