@@ -293,6 +293,7 @@ public final class DeadLetterQueue {
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
         Multiset<String> unread = TreeMultiset.create();
         var withEffects = new DigestTable();
+        var newer = new NewerRecords(application);
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
             if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
@@ -315,6 +316,7 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
+            newer.add(deadLetter, input.get());
             scan.history().askAbout(deadLetter.headers(), scan.topic(), check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.put(deadLetter.inputId(), 0);
@@ -357,6 +359,7 @@ public final class DeadLetterQueue {
                     + " and the steps before it");
         }
         ofStores.forEach(warnings);
+        newer.warnings().forEach(warnings);
         return sources;
     }
 

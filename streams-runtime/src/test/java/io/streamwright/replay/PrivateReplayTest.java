@@ -146,6 +146,26 @@ final class PrivateReplayTest {
         harness.close();
     }
 
+    @ParameterizedTest
+    @CsvSource({"ann, true", "bob, false"})
+    void recordOfAStatelessCopyIsReplayed_saysWhetherNewerOnesOfItsKeyHaveGoneBefore(
+            String laterKey, boolean isOvertaken) throws InterruptedException {
+        builder.<String, String>stream("in").mapValues(this::checked).to("out");
+        harness.write("in", "ann", "bad", laterKey, "new");
+        run();
+
+        fixAndReplay();
+
+        assertThat(warnings)
+                .hasSize(isOvertaken ? 1 : 0)
+                .allMatch(line -> line.startsWith("newer records of 1 keys of in-0 have gone before"));
+        if (isOvertaken) {
+            assertThat(run()).containsEntry("ann", "bad");
+            harness.write("in", "ann", "new");
+            assertThat(run()).containsEntry("ann", "new");
+        }
+    }
+
     @Test
     void statelessApplicationRuns_takesTheRecordWithItsPosition() throws Exception {
         var seen = new CompletableFuture<String>();
