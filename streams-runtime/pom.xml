@@ -95,6 +95,7 @@
                         <include>io/streamwright/log/*.java</include>
                         <include>io/streamwright/micrometer/*.java</include>
                         <include>io/streamwright/drain/*.java</include>
+                        <include>io/streamwright/mend/*.java</include>
                         <include>io/streamwright/replay/*.java</include>
                         <include>io/streamwright/reset/*.java</include>
                         <include>io/streamwright/savepoint/*.java</include>

@@ -10,6 +10,7 @@ module io.streamwright.runtime {
 
     exports io.streamwright.drain;
     exports io.streamwright.log;
+    exports io.streamwright.mend;
     exports io.streamwright.micrometer;
     exports io.streamwright.replay;
     exports io.streamwright.reset;

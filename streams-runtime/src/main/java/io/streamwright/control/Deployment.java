@@ -1,6 +1,7 @@
 package io.streamwright.control;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.client.SubstituteId;
@@ -64,6 +65,35 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
     /** Returns the outputs of tables; empty if an earlier release has run last. */
     public Optional<Map<String, TableOutput>> outputs() {
         return all(Entry.Outputs.class).findAny().map(Entry.Outputs::all);
+    }
+
+    /** Returns the topics of the outputs that the last start had; none if that was of an earlier release. */
+    public Map<String, OutputTopic> outputTopics() {
+        return all(Entry.OutputTopics.class)
+                .findAny()
+                .map(Entry.OutputTopics::all)
+                .orElse(Map.of());
+    }
+
+    public Optional<Entry.Mend> mend() {
+        return all(Entry.Mend.class).findAny();
+    }
+
+    /** Returns why an output cannot be mended, as far as this record tells; empty if it can. */
+    public Optional<String> obstacleToMending(String output) {
+        OutputTopic topic = outputTopics().get(output);
+        if (topic != null) {
+            return topic.obstacle();
+        }
+        TableOutput table = outputs().orElse(Map.of()).get(output);
+        return table == null
+                ? Optional.of("no start has recorded its table")
+                : table.obstacle().map(TableOutput.Obstacle::text);
+    }
+
+    /** Words the warning about an output that may differ from its table. */
+    public String warningAbout(String output) {
+        return TableOutput.warning(output, obstacleToMending(output));
     }
 
     public Entry.Corrections corrections() {
@@ -131,14 +161,46 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
                 .keySet();
     }
 
-    /** Marks some outputs as known to differ from their tables. */
+    /** Returns the outdated outputs that are written, and can be mended. */
+    public Set<String> outputsToMend() {
+        return ImmutableSortedSet.copyOf(Sets.filter(
+                outdatedOutputs(),
+                output -> outputTopics().containsKey(output)
+                        && obstacleToMending(output).isEmpty()));
+    }
+
+    /** Marks some outputs as possibly different from their tables. That ends a mend of one, whose rows so far may not count. */
     public Deployment withOutdatedOutputs(Set<String> names) {
+        Deployment marked = withOutdated(names, true);
+        return mend().filter(running -> names.contains(running.output())).isPresent() ? marked.withoutMend() : marked;
+    }
+
+    /** Ends the mend of an output, whose topic has this id and now equals its table. */
+    public Deployment withMendedOutput(String output, String topicId) {
+        return withOutdated(Set.of(output), false)
+                .withOutputTopics(Maps.transformEntries(
+                        outputTopics(), (name, topic) -> name.equals(output) ? topic.withId(topicId) : topic))
+                .withoutMend();
+    }
+
+    private Deployment withOutdated(Set<String> names, boolean isOutdated) {
         return outputs()
                 .map(all -> withOutputs(Maps.transformEntries(
                         all,
-                        (name, output) ->
-                                output.with(output.isWritten(), output.isOutdated() || names.contains(name)))))
+                        (name, output) -> names.contains(name) ? output.with(output.isWritten(), isOutdated) : output)))
                 .orElse(this);
+    }
+
+    public Deployment withOutputTopics(Map<String, OutputTopic> topics) {
+        return with(List.of(topics.isEmpty() ? new Entry.Removal(Keys.OUTPUT_TOPICS) : new Entry.OutputTopics(topics)));
+    }
+
+    public Deployment withMend(Entry.Mend request) {
+        return with(List.of(request));
+    }
+
+    public Deployment withoutMend() {
+        return with(List.of(new Entry.Removal(Keys.MEND)));
     }
 
     public Deployment withCorrections(Entry.Corrections next) {

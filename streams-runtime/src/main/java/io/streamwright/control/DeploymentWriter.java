@@ -1,8 +1,10 @@
 package io.streamwright.control;
 
+import com.google.common.collect.Sets;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
+import io.streamwright.log.CommitResult;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Causes;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
@@ -21,11 +24,11 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Changes the deployment record for an instance.
+ * Changes the deployment record for an instance, or for a command that changes it beside the instances.
  *
  * <p><b>Rule: fence, read the image, commit.</b> All instances use one transactional id. Opening it aborts a transaction that a crashed
  * instance left open, and a commit fails if another instance has opened it since. An image from before the fencing may be stale.
- * Commands have another id, so that neither side fences the other.
+ * Other commands have another id, so that neither side fences the other.
  *
  * <p>Each method throws a {@link TimeoutException} if it may succeed when repeated, for example after another instance fenced it.
  */
@@ -49,7 +52,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     /**
-     * Writes a change that was decided before fencing. If it or a change since concerns the fill or the corrections, the record must be as it was then, since tasks
+     * Writes a change that was decided before fencing. If it or a change since concerns the fill, the corrections or a mend, the record must be as it was then, since tasks
      * may already follow another instance's decision.
      */
     public void replace(Deployment before, Deployment after) {
@@ -68,7 +71,9 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     private static boolean differForTasks(Deployment one, Deployment other) {
-        return !one.fill().equals(other.fill()) || !one.corrections().equals(other.corrections());
+        return !one.fill().equals(other.fill())
+                || !one.corrections().equals(other.corrections())
+                || !one.mend().map(Entry.Mend::id).equals(other.mend().map(Entry.Mend::id));
     }
 
     /** Reads the record for a decision that nothing is to be done. An open transaction could hide that work, so it is {@linkplain #settle ended} first. */
@@ -86,22 +91,35 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
 
     /** Ends the last transaction of an instance, and waits until readers see its outcome. */
     public void fence() {
-        afterFencing(writer -> {});
+        var unused = afterFencing(Set.of(), writer -> true);
+    }
+
+    /**
+     * Runs several transactions after one fencing. Each fails if anybody else has begun to change the record since.
+     *
+     * @param written the other topics that they write
+     */
+    public <T> T inSession(Set<String> written, Function<Session, T> work) {
+        return afterFencing(written, writer -> work.apply(new Session(this, writer)));
     }
 
     private void commit(Supplier<List<Entry>> decision) {
-        afterFencing(writer -> {
-            List<Entry> entries = decision.get();
-            writer.begin();
-            topic.append(writer, entries, clock);
-            writer.commit().join();
-        });
+        var unused = afterFencing(Set.of(), writer -> commit(writer, decision.get(), any -> {}));
     }
 
-    private void afterFencing(Consumer<TransactionalWriter> work) {
+    private CommitResult commit(
+            TransactionalWriter writer, List<Entry> entries, Consumer<TransactionalWriter> records) {
+        writer.begin();
+        records.accept(writer);
+        topic.append(writer, entries, clock);
+        return writer.commit().join();
+    }
+
+    private <T> T afterFencing(Set<String> written, Function<TransactionalWriter, T> work) {
         var options = new WriterOptions(topic.name(), TIMEOUT, TIMEOUT);
-        try (TransactionalWriter writer = topic.log().openWriter(options, Set.of(topic.name()), Optional.empty())) {
-            work.accept(writer);
+        try (TransactionalWriter writer =
+                topic.log().openWriter(options, Sets.union(Set.of(topic.name()), written), Optional.empty())) {
+            return work.apply(writer);
         } catch (CompletionException failure) {
             throw classified(Objects.requireNonNull(failure.getCause()));
         } catch (KafkaException failure) {
@@ -114,5 +132,32 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
         return category == ErrorCategory.INVALID_CONFIGURATION
                 ? new InvalidConfigurationException(Causes.message(cause), cause)
                 : new TimeoutException("cannot write topic " + topic.name() + ": " + cause, cause);
+    }
+
+    /** The transactions behind one fencing. Confined to one thread. */
+    public static final class Session {
+        private final DeploymentWriter owner;
+        private final TransactionalWriter writer;
+        private final DeploymentImage image;
+        private Deployment recorded;
+
+        private Session(DeploymentWriter owner, TransactionalWriter writer) {
+            this.owner = owner;
+            this.writer = writer;
+            this.image = owner.topic.read();
+            this.recorded = image.deployment();
+        }
+
+        /** Returns the image from before its first commit. */
+        public DeploymentImage image() {
+            return image;
+        }
+
+        /** Commits a change of the record together with other records. */
+        public void commit(UnaryOperator<Deployment> change, Consumer<TransactionalWriter> records) {
+            Deployment next = change.apply(recorded);
+            var unused = owner.commit(writer, recorded.changesTo(next), records);
+            recorded = next;
+        }
     }
 }

@@ -68,6 +68,8 @@ public sealed interface Entry {
             case Keys.TOPICS -> new Topics(RecordedTopics.parse(content), value);
             case Keys.OUTPUTS -> content.startsWith(Outputs.FIRST) ? Outputs.parse(content) : blank;
             case Keys.CORRECTIONS -> content.startsWith(Corrections.FIRST) ? Corrections.parse(content) : blank;
+            case Keys.OUTPUT_TOPICS -> content.startsWith(OutputTopics.FIRST) ? OutputTopics.parse(content) : blank;
+            case Keys.MEND -> content.startsWith(Mend.FIRST) ? Mend.parse(content) : blank;
             case Keys.MARK -> RepairMark.parse(content).<Entry>map(Mark::new).orElse(blank);
             case Keys.LEDGER ->
                 new FormerLedger(Optional.of(content).filter(id -> !id.equals(FormerLedger.SUPERSEDED)));
@@ -202,6 +204,77 @@ public sealed interface Entry {
                     lines.stream().skip(1).map(Correction::parse).toList(),
                     first.text(1),
                     Set.copyOf(first.list(2)));
+        }
+    }
+
+    /** Describes the topics of the present outputs of tables, by their names. */
+    record OutputTopics(Map<String, OutputTopic> all) implements Entry {
+        private static final String FIRST = "output.topics=true";
+        private static final String LINE = "\noutput.";
+
+        public OutputTopics {
+            all = ImmutableSortedMap.copyOf(all);
+        }
+
+        @Override
+        public String key() {
+            return Keys.OUTPUT_TOPICS;
+        }
+
+        @Override
+        public String value() {
+            var text = new StringBuilder(ORPHAN + FIRST);
+            all.forEach(
+                    (name, topic) -> text.append(LINE).append(name).append('=').append(topic.toLine()));
+            return text.toString();
+        }
+
+        private static OutputTopics parse(String content) {
+            return new OutputTopics(
+                    Maps.transformValues(Fields.named(content.substring(FIRST.length()), LINE), OutputTopic::parse));
+        }
+    }
+
+    /**
+     * Asks the tasks that write an output for the next step of a mend. They answer with a {@link MendMark}.
+     *
+     * @param id names one run of the command
+     * @param maxAgeMs how old a timestamp the output accepts
+     */
+    record Mend(long id, int step, Stage stage, String output, long maxAgeMs) implements Entry {
+        private static final String FIRST = "mend=";
+
+        /** The names of the constants are stored. */
+        public enum Stage {
+            /** The tasks send each row of the table. */
+            SEND,
+            /** The tasks process nothing. */
+            HOLD,
+            /** The tasks have nothing to do for the mend. */
+            IDLE
+        }
+
+        public long stepId() {
+            return id + step;
+        }
+
+        public Mend next(Stage following) {
+            return new Mend(id, step + 1, following, output, maxAgeMs);
+        }
+
+        @Override
+        public String key() {
+            return Keys.MEND;
+        }
+
+        @Override
+        public String value() {
+            return ORPHAN + FIRST + Fields.join(id, step, stage, output, maxAgeMs);
+        }
+
+        private static Mend parse(String content) {
+            Fields line = Fields.of(content.substring(FIRST.length()));
+            return new Mend(line.number(0), line.integer(1), Stage.valueOf(line.text(2)), line.text(3), line.number(4));
         }
     }
 

@@ -7,6 +7,8 @@ final class Keys {
     static final String LEDGER = "application ledger";
     static final String OUTPUTS = "application outputs";
     static final String CORRECTIONS = "application corrections";
+    static final String OUTPUT_TOPICS = "application output topics";
+    static final String MEND = "application mend";
     static final String ID_PREFIX = "id of ";
     static final String HISTORY_PREFIX = "application history ";
     static final String WITNESS = HISTORY_PREFIX + "witness";
@@ -30,7 +32,7 @@ final class Keys {
 
     static Section sectionOf(String key) {
         return switch (key) {
-            case TOPICS, MARK, LEDGER, OUTPUTS, CORRECTIONS -> Section.APPLICATION;
+            case TOPICS, MARK, LEDGER, OUTPUTS, OUTPUT_TOPICS, CORRECTIONS, MEND -> Section.APPLICATION;
             case WITNESS, PAUSE, DRAIN, ROLE -> Section.REQUESTS;
             default -> {
                 if (key.startsWith(HISTORY_PREFIX)) {

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param operators a hash of the kinds of all operators from the first tables to the output
  * @param keyFormat the name of its key serializer; empty if that has none
  * @param isWritten false if the application has since run without the output
- * @param isOutdated whether the output is known to differ from the table
+ * @param isOutdated whether the output may differ from the table, until it is mended
  */
 public record TableOutput(
         Set<String> stores,
@@ -34,12 +34,15 @@ public record TableOutput(
         steps = ImmutableList.sortedCopyOf(steps);
     }
 
-    /** Words the warning about an output that may differ from its table. */
-    public static String warning(String output, String cause) {
-        return "output " + output + " is not corrected, and may keep outdated rows: " + cause + ". " + remedy(output);
+    /** Words the warning about an output that may differ from its table. The obstacle is present if it cannot be mended. */
+    public static String warning(String output, Optional<String> obstacle) {
+        return obstacle.map(cause -> "output " + output + " is not corrected, and may keep outdated rows: " + cause
+                        + ". " + remedy(output))
+                .orElse("output " + output + " may differ from its table. To make it equal, run: streamwright mend "
+                        + output);
     }
 
-    /** Returns the remedy that works whatever the cause. */
+    /** Returns the remedy for an output that cannot be mended. */
     public static String remedy(String output) {
         return output.endsWith(SinkDefinition.TOPIC_SUFFIX)
                 ? "To get exactly the table's rows, mirror it into an empty database table, with a sink of another name"
@@ -85,11 +88,11 @@ public record TableOutput(
     /** Why an output gets no corrections. The names of the constants are stored. */
     public enum Obstacle {
         DATABASE("it belongs to a database sink"),
-        ROUTED("user code chooses its topic or partitions"),
+        ROUTED("user code chooses its topic"),
         SHARED("another branch writes it too"),
         READ("the application also reads it"),
         FINAL("it gets suppressed or final results of windows"),
-        STEPS("stream operators lie between its table and the topic"),
+        STEPS("stream operators other than mapValues, filter and peek lie between its table and the topic"),
         NO_STORE("its source table or foreign-key join has no store"),
         UNLOGGED("its table has no changelog"),
         STATEFUL("a transformer with state computes its rows");

@@ -305,10 +305,7 @@ final class Reset {
                         + " that nothing is applied twice. Remove it, then start once with "
                         + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + "=" + sink));
         Sets.filter(inventory.deployment().outputNames(), output -> !output.endsWith(SinkDefinition.TOPIC_SUFFIX))
-                .forEach(
-                        output -> notes.add(
-                                "output " + output
-                                        + " is not corrected: it keeps the rows that the remaining input does not give again, and may miss their deletions. Empty it, or use a new topic"));
+                .forEach(output -> notes.add(inventory.deployment().warningAbout(output)));
         new StateDirectory(state)
                 .foreignEntries()
                 .forEach(entry -> notes.add(entry + " stays: the application did not create it"));

@@ -11,6 +11,7 @@ import io.streamwright.runtime.query.RoutedQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
@@ -22,6 +23,7 @@ record InspectedInstance(
         StreamsConfig config,
         Supplier<InstanceStatus> statusSource,
         Supplier<ApplicationRole> roleSource,
+        Supplier<Set<String>> outdatedSource,
         Supplier<Map<MetricName, ? extends Metric>> metricsSource,
         Supplier<Optional<RunningApp>> running,
         KeyLookup keys,
@@ -57,6 +59,11 @@ record InspectedInstance(
     @Override
     public ApplicationRole role() {
         return roleSource.get();
+    }
+
+    @Override
+    public Set<String> outdatedOutputs() {
+        return outdatedSource.get();
     }
 
     @Override

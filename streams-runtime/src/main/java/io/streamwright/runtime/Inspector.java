@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Metric;
@@ -65,6 +66,11 @@ public interface Inspector extends AutoCloseable {
         /** Returns the same as {@code StreamsApp.role()}. */
         default ApplicationRole role() {
             return ApplicationRole.UNKNOWN;
+        }
+
+        /** Returns the same as {@code StreamsApp.outdatedOutputs()}. */
+        default Set<String> outdatedOutputs() {
+            return Set.of();
         }
 
         /** Returns the same as {@code StreamsApp.metrics()}. */

@@ -44,6 +44,10 @@ final class InstanceMetrics {
                 "drained",
                 "1 while a drain keeps the instance from reading its input, and otherwise 0",
                 () -> vitals.isDrained().getAsBoolean() ? 1 : 0);
+        instance.gauge(
+                "outdated-outputs",
+                "The number of outputs that may differ from their tables until they are mended",
+                vitals.outdatedOutputs()::getAsInt);
         Supplier<ApplicationRole> role = vitals.role();
         instance.gauge(
                 "role", "The role of the application in words", () -> role.get().toString());
@@ -108,5 +112,6 @@ final class InstanceMetrics {
             IntSupplier threads,
             LongSupplier uncaught,
             BooleanSupplier isDrained,
+            IntSupplier outdatedOutputs,
             Supplier<ApplicationRole> role) {}
 }

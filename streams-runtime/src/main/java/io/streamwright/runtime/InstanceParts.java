@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.change.correct.MendFeed;
 import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.shadow.OriginalOffsets;
@@ -32,6 +33,7 @@ record InstanceParts(
             Optional<ShadowStart> shadow,
             DeploymentCheck deployment,
             InputWatch inputs,
+            MendFeed mends,
             TaskDefinitions definitions) {
         boolean isShadow() {
             return shadow.isPresent();

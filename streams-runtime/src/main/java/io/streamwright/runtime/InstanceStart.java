@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.change.correct.MendFeed;
 import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.input.LiveReaders;
@@ -146,17 +147,19 @@ final class InstanceStart {
                 loss -> shadow.ifPresent(
                         start -> start.recordLoss(loss, services.clock().nowMs())));
         cleanup.add(inputs::close); // runs after the instance has left its group, so it delays no takeover
+        MendFeed mends =
+                deployment.createMendFeed(layout::current, services.board().orders(), threads.background());
         var definitions = new TaskDefinitions(
                 services,
                 log,
                 deployment.keyWatches(),
                 deployment.fills(),
-                deployment.corrections().connector(threads.background()),
+                deployment.corrections().connector(threads.background()).andThen(mends::connect),
                 deployment.editedStores(),
                 deployment.formerTopics(),
                 inputs);
 
-        return new Verified(layout, shadow, deployment, inputs, definitions);
+        return new Verified(layout, shadow, deployment, inputs, mends, definitions);
     }
 
     /** The member records the deployment when the group has admitted it. */
@@ -304,6 +307,7 @@ final class InstanceStart {
                 log.forBookkeeping(),
                 settings.applicationId(),
                 engine.repartitionTopics(),
+                verified.mends(),
                 services.board(),
                 services.clock(),
                 workers::wakeup,

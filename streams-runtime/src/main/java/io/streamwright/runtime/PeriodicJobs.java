@@ -69,6 +69,7 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
                 .poll(
                         threads.background(),
                         services().settings().workers().errors().jitter());
+        parts.verified().mends().poll(services().settings().workers().errors().jitter());
         parts.pollReplays();
         parts.verified().inputs().poll();
         diskSpace.checkBlockedWrites();

@@ -198,6 +198,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 this::aliveThreads,
                 lifecycle::uncaughtCount,
                 () -> board.orders().isDrained(),
+                () -> board.outdatedOutputs().size(),
                 board::role);
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
@@ -328,6 +329,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 config,
                 this::status,
                 board::role,
+                board::outdatedOutputs,
                 this::metrics,
                 this::running,
                 keys,
@@ -514,6 +516,14 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** Returns whether the application is in production, a shadow or retired. Works in every state, and does not block. */
     public ApplicationRole role() {
         return board.role();
+    }
+
+    /**
+     * Returns the outputs that may differ from their tables until {@code streamwright mend} has run for them. Works in every state, and does
+     * not block.
+     */
+    public Set<String> outdatedOutputs() {
+        return board.outdatedOutputs();
     }
 
     /**

@@ -32,9 +32,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -58,11 +60,17 @@ final class RestoredOutputs implements AutoCloseable {
     private final Map<String, StateDescription> formerStores;
     private final Map<String, StateDescription> savedStores;
     private final TopicPartition notes;
+
+    /** The stores of tables, in each of the two states that has recorded its operators. */
+    private final List<Set<String>> tableStores;
+
     private final List<Correction> recorded = new ArrayList<>();
     private final List<Unwritten> unwritten = new ArrayList<>();
 
-    /** The first cause for each output that is not corrected. */
-    private final Map<String, String> uncorrected = new TreeMap<>();
+    private final Set<String> uncorrected = new TreeSet<>();
+
+    /** Why keys could not be noted. */
+    private final Set<String> failures = new TreeSet<>();
 
     /** Null until it is needed, since it has a temporary directory. */
     private @Nullable StoreComparison comparison;
@@ -76,6 +84,12 @@ final class RestoredOutputs implements AutoCloseable {
         this.before = plan.inventory.deployment();
         this.formerStores = StoreComparison.inUse(before.stores());
         this.savedStores = StoreComparison.inUse(savepoint.manifest.deployment());
+        this.tableStores = Stream.of(before, new Deployment(savepoint.manifest.deployment(), Map.of()))
+                .flatMap(state -> state.graph().stream())
+                .map(graph -> graph.tableOperators().all().stream()
+                        .flatMap(table -> table.store().stream())
+                        .collect(Collectors.toSet()))
+                .toList();
         this.notes = new TopicPartition(StaleKey.topicOf(target.id()), 0);
     }
 
@@ -83,8 +97,7 @@ final class RestoredOutputs implements AutoCloseable {
     void compare(RepairMark.Command command, Consumer<String> progress) {
         Entry.Corrections owed = before.corrections();
         owed.all().forEach(this::carryOver);
-        owed.uncorrected()
-                .forEach(output -> uncorrected.put(output, "the interrupted restore could not note its keys"));
+        uncorrected.addAll(owed.uncorrected());
         Optional<RepairMark> mark = plan.inventory.mark();
         boolean hasSameRows = command == RepairMark.Command.RESCALE
                 || mark.equals(Optional.of(new RepairMark(RepairMark.Command.RESCALE, savepoint.manifest.createdMs())));
@@ -92,9 +105,8 @@ final class RestoredOutputs implements AutoCloseable {
             return;
         }
         if (mark.isPresent()) {
-            warn(
-                    before.outputNames(),
-                    "another command was interrupted, and may have deleted the rows to compare with");
+            uncorrected.addAll(
+                    before.outputNames()); // the interrupted command may have deleted the rows to compare with
         }
         for (String store : Sets.union(formerStores.keySet(), savedStores.keySet())) {
             if (!outputsOf(store).isEmpty()) {
@@ -102,17 +114,15 @@ final class RestoredOutputs implements AutoCloseable {
                 attempt(outputsOf(store), () -> compare(store));
             }
         }
-        warn(
-                Maps.filterValues(described(), output -> output.obstacle().equals(Optional.of(Obstacle.UNLOGGED)))
-                        .keySet(),
-                Obstacle.UNLOGGED.text());
+        uncorrected.addAll(Maps.filterValues(
+                        described(), output -> output.obstacle().equals(Optional.of(Obstacle.UNLOGGED)))
+                .keySet());
         before.fill().ifPresent(running -> {
-            running.quiet().forEach(store -> warn(outputsOf(store), "store " + store + " was still being filled"));
+            running.quiet().forEach(store -> uncorrected.addAll(outputsOf(store)));
             running.fill()
                     .targets()
-                    .forEach(target -> warn(
-                            Sets.intersection(Set.copyOf(Fill.outputsIn(target)), before.outputNames()),
-                            "it was still being filled"));
+                    .forEach(target -> uncorrected.addAll(
+                            Sets.intersection(Set.copyOf(Fill.outputsIn(target)), before.outputNames())));
         });
     }
 
@@ -157,12 +167,12 @@ final class RestoredOutputs implements AutoCloseable {
         if (savedStores.containsKey(name)
                 && saved.hasOwnChangelog()
                 && !savepoint.manifest.changelogs().containsKey(name)) {
-            warn(outputsOf(name), "store " + name + " starts empty");
+            uncorrected.addAll(outputsOf(name)); // the store starts empty
             return;
         }
         if (former != null && !(layout.takesKeysOf(formerLayout) && layout.mayHaveSerdeOf(formerLayout))) {
             if (comparison().differences(name, partitions).records() > 0) {
-                warn(outputsOf(name), "store " + name + " gets other rows, and also other keys or partitions");
+                uncorrected.addAll(outputsOf(name));
             }
             return;
         }
@@ -172,17 +182,16 @@ final class RestoredOutputs implements AutoCloseable {
             return;
         }
         if (former != null && comparison().hasMisplacedKeys(former, files)) {
-            warn(outputsOf(name), "store " + name + " may have rows of one key in several partitions");
+            uncorrected.addAll(outputsOf(name));
             return;
         }
         Map<String, TableOutput> own = describedOf(name);
-        own.forEach((output, its) -> its.obstacle()
-                .ifPresent(obstacle ->
-                        warn(Set.of(output), "store " + name + " gets other rows, and " + obstacle.text())));
+
         Set<String> correctable =
                 Maps.filterValues(own, output -> output.obstacle().isEmpty()).keySet();
+        uncorrected.addAll(Sets.difference(own.keySet(), correctable));
         if (own.isEmpty() && !savedStores.containsKey(name)) {
-            warn(outputsOf(name), "the savepoint lacks store " + name);
+            uncorrected.addAll(outputsOf(name));
         }
         if (own.isEmpty() || !correctable.isEmpty()) {
             add(name, layout.withTypeOf(formerLayout), correctable, files);
@@ -217,6 +226,9 @@ final class RestoredOutputs implements AutoCloseable {
 
     /** Returns the outputs that may have the rows of a store. If they are not described, the next start chooses among them. */
     private Set<String> outputsOf(String name) {
+        if (isOfNoTable(name)) {
+            return Set.of();
+        }
         boolean isOwed = before.corrections().all().stream()
                 .anyMatch(owed -> owed.store().equals(name) && owed.outputs().isEmpty());
         if (!describedOf(name).isEmpty()
@@ -227,6 +239,11 @@ final class RestoredOutputs implements AutoCloseable {
                 .or(() -> Optional.ofNullable(savedStores.get(name)))
                 .map(store -> Set.copyOf(Sets.difference(store.outputs(), plan.changedTopics())))
                 .orElse(Set.of());
+    }
+
+    /** The records that a processor forwards are events, whatever it keeps in its stores. */
+    private boolean isOfNoTable(String store) {
+        return !tableStores.isEmpty() && tableStores.stream().noneMatch(stores -> stores.contains(store));
     }
 
     private StoreComparison comparison() {
@@ -250,7 +267,8 @@ final class RestoredOutputs implements AutoCloseable {
     }
 
     private void warnOf(KafkaException failure, Set<String> outputs) {
-        warn(outputs, "its keys cannot be noted (" + Causes.message(failure) + ")");
+        uncorrected.addAll(outputs);
+        failures.add("the keys to correct in " + outputs + " cannot be noted: " + Causes.message(failure));
     }
 
     /** Writes the notes, and returns the entry that goes with the restore's mark. */
@@ -265,7 +283,7 @@ final class RestoredOutputs implements AutoCloseable {
                 warnOf(failure, keys.outputs.isEmpty() ? outputsOf(keys.store) : keys.outputs);
             }
         }
-        return new Entry.Corrections(0, recorded, fingerprint(), uncorrected.keySet());
+        return new Entry.Corrections(0, recorded, fingerprint(), uncorrected);
     }
 
     static boolean isRefusal(KafkaException failure) {
@@ -317,23 +335,22 @@ final class RestoredOutputs implements AutoCloseable {
                 .map(all -> restored.withOutputs(
                         Maps.transformValues(all, output -> output.isWritten() ? output : output.with(false, true))))
                 .orElse(restored)
-                .withOutdatedOutputs(plan.shadow.isShadow() ? Set.of() : uncorrected.keySet())
+                .withOutputTopics(before.outputTopics())
+                .withOutdatedOutputs(plan.shadow.isShadow() ? Set.of() : uncorrected)
                 .withCorrections(Entry.Corrections.of(recorded));
-    }
-
-    private void warn(Set<String> outputs, String cause) {
-        outputs.forEach(output -> uncorrected.putIfAbsent(output, cause));
     }
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         unwritten.forEach(keys -> lines.add("correct up to "
                 + keys.files.values().stream().mapToLong(RecordFile::records).sum() + " keys of store " + keys.store
-                + " in its outputs, once the application has caught up"));
+                + (keys.outputs.isEmpty() ? " in the outputs of its table, if it has any," : " in its outputs,")
+                + " once the application has caught up"));
         if (!unwritten.isEmpty()) {
             lines.add("corrections " + Correction.conditions("TOPIC"));
         }
-        uncorrected.forEach((output, cause) -> lines.add("WARNING: " + TableOutput.warning(output, cause)));
+        lines.addAll(failures);
+        uncorrected.forEach(output -> lines.add("WARNING: " + before.warningAbout(output)));
         if (!knowsFormerState() && !plan.shadow.isShadow()) {
             new Deployment(savepoint.manifest.deployment(), Map.of())
                     .outputNames()

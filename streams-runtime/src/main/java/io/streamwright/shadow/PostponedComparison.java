@@ -12,17 +12,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param cutEnds the ends of both topics at the cut
  */
-record PostponedComparison(TableCorrection rows, String output, Map<TopicPartition, Long> cutEnds) {
+record PostponedComparison(TableCheck check, TableCorrection rows, String output, Map<TopicPartition, Long> cutEnds) {
     /** Only warns, also of its own failure, since the switch is complete. */
     void run(Consumer<String> progress) {
         progress.accept("the switch is complete. Comparing " + output + " with its copy, which you may interrupt");
         try {
             TableCorrection.Differences found = rows.countUnchangedSince(cutEnds);
             if (found.exist()) {
-                progress.accept(TableCheck.warningOf(output, found));
+                check.warningOf(output, found).forEach(progress);
             }
         } catch (KafkaException | UncheckedIOException failure) {
-            progress.accept(TableCheck.notCompared(output, Causes.message(failure)));
+            check.notCompared(output, Causes.message(failure)).forEach(progress);
         }
     }
 }

@@ -13,6 +13,7 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.ExpiringRecords;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.loop.Causes;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.time.OperatorTime;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
@@ -47,6 +49,7 @@ final class SwitchCheck {
     private final ShadowTopics names;
     private final Preflight check;
     private final Set<String> outputs;
+    private final Set<String> outdated = new HashSet<>();
     private final Set<String> givenWarnings = new HashSet<>();
     private final List<PostponedComparison> postponed = new ArrayList<>();
 
@@ -120,7 +123,7 @@ final class SwitchCheck {
         Deployment own = shadow.readImage().deployment();
         var state = new StateCheck(original, shadow, record, image.deployment(), own);
         state.ask(check);
-        var rows = new TableCheck(shadow, record, image.deployment(), own, check);
+        var rows = new TableCheck(shadow, record, image.deployment(), own, check, outdated::add);
         state.askAboutAdoptedStores(check, Sets.union(tables, Sets.filter(outputs, output -> !rows.isTable(output))));
         new HeldCheck(original, shadow).askAboutJoins(outputs, image.deployment(), own, check);
         tables.forEach(rows::beforeCorrecting);
@@ -167,8 +170,8 @@ final class SwitchCheck {
 
     private List<String> warnings(Deployment recorded, Deployment own) {
         Optional<RecordedTopics> ofOriginal = recorded.topics();
-        List<String> lines =
-                new ArrayList<>(warningsOfNewOutputs(new TableCheck(shadow, record, recorded, own, check)));
+        List<String> lines = new ArrayList<>(
+                warningsOfNewOutputs(new TableCheck(shadow, record, recorded, own, check, outdated::add)));
         lines.addAll(warningsOfCorrections(tables));
         new StateCheck(original, shadow, record, recorded, own)
                 .warningOfAdoptedStores()
@@ -217,7 +220,8 @@ final class SwitchCheck {
                 record,
                 original.readImage().deployment(),
                 shadow.readImage().deployment(),
-                check);
+                check,
+                outdated::add);
         return Sets.difference(outputs, tables).stream()
                 .filter(output -> rows.isTable(output) && !shadow.isUnwritten(output))
                 .toList();
@@ -228,7 +232,7 @@ final class SwitchCheck {
         Deployment theirs = original.readImage().deployment();
         Deployment own = shadow.readImage().deployment();
         new StateCheck(original, shadow, record, theirs, own).askAboutAdoptedStores(check, corrected);
-        corrected.forEach(new TableCheck(shadow, record, theirs, own, check)::beforeCorrecting);
+        corrected.forEach(new TableCheck(shadow, record, theirs, own, check, outdated::add)::beforeCorrecting);
         check.conclude();
         return Lists.transform(warningsOfCorrections(corrected), line -> "WARNING: " + line);
     }
@@ -286,7 +290,7 @@ final class SwitchCheck {
         Deployment own = shadow.readImage().deployment();
         new HeldCheck(original, shadow).askAtCut(check);
         new StateCheck(original, shadow, record, theirs, own).askAtCut(check);
-        var rows = new TableCheck(shadow, record, theirs, own, check);
+        var rows = new TableCheck(shadow, record, theirs, own, check, outdated::add);
         tables.forEach(rows::beforeCorrecting); // the shadow may since have failed to correct its copy
         List<String> lines = rows.compare(uncorrected, postponed::add);
         check.conclude();
@@ -297,7 +301,23 @@ final class SwitchCheck {
 
     /** Compares the tables that were too large for the cut, while the successor runs. */
     void afterSwitch(Consumer<String> progress) {
+        outdated.clear();
         postponed.forEach(comparison -> comparison.run(progress));
+        if (outdated.isEmpty()) {
+            return;
+        }
+        try {
+            Deployment recorded = shadow.readImage().deployment();
+            shadow.instances.commit(recorded.changesTo(recorded.withOutdatedOutputs(outdated)));
+        } catch (KafkaException failure) { // the switch is complete
+            progress.accept(
+                    "the status does not show the outputs " + outdated + " as outdated: " + Causes.message(failure));
+        }
+    }
+
+    /** Returns the outputs that the checks so far have found to differ from the shadow's tables, or could not compare. */
+    Set<String> outdatedOutputs() {
+        return outdated;
     }
 
     private void askAboutInputs(Set<String> ofOriginal, Set<String> ofShadow) {

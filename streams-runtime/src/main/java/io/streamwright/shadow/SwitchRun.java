@@ -16,10 +16,12 @@ import io.streamwright.loop.Causes;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -93,7 +95,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 : cutOrGiveUp(check);
         try {
             if (!own.isLive()) {
-                goLive(retire(earlier));
+                goLive(retire(earlier), check.outdatedOutputs());
             }
             // Tasks that open later are live anyway, and a shadow that cannot start must get out of its cut to be
             // repaired.
@@ -150,9 +152,11 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 .immutableCopy();
     }
 
-    private static List<String> tooLateFor(Set<String> tables) {
+    private List<String> tooLateFor(Set<String> tables) {
         return tables.stream()
-                .map(table -> TableCheck.uncorrected(table, "an earlier run has let the shadow write it"))
+                .flatMap(table -> Stream.of(
+                        "it is too late to correct output " + table + ": an earlier run has let the shadow write it",
+                        TableCheck.uncorrected(table, shadow.readImage().deployment())))
                 .toList();
     }
 
@@ -285,16 +289,21 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         }
     }
 
-    private void goLive(Set<String> tables) {
+    private void goLive(Set<String> tables, Set<String> uncorrected) {
+        Set<String> outdated = new HashSet<>(uncorrected);
         for (String table : tables) {
             options.progress().accept("reading " + table + " and its copy");
-            new TableCorrection(shadow, record.beginning(), table).run(options.progress());
+            if (!new TableCorrection(shadow, record.beginning(), table).run(options.progress())) {
+                outdated.add(table);
+                options.progress()
+                        .accept("WARNING: " + shadow.readImage().deployment().warningAbout(table));
+            }
         }
         DeploymentImage own = shadow.readImage();
         Deployment recorded = own.deployment();
         List<Entry> entries = new ArrayList<>(List.of(new Entry.Live()));
         recorded.topics()
-                .map(topics -> withDroppedOutputs(recorded.withoutGaps())
+                .map(topics -> withDroppedOutputs(recorded.withoutGaps().withOutdatedOutputs(outdated))
                         .withTopics(topics.live(new ShadowTopics(shadow.id()))))
                 .ifPresent(live -> entries.addAll(recorded.changesTo(live)));
         // Later shadows and resets must know of the rescales, also if this version has no state.

@@ -33,8 +33,15 @@ import org.apache.kafka.common.acl.AclOperation;
  *
  * @param theirs the original's deployment record
  * @param own the shadow's
+ * @param outdated takes each output that may differ from the shadow's table after the switch
  */
-record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployment own, Preflight check) {
+record TableCheck(
+        Party shadow,
+        ShadowRecord record,
+        Deployment theirs,
+        Deployment own,
+        Preflight check,
+        Consumer<String> outdated) {
     static final String UNCORRECTED = "uncorrected";
 
     private static final String RISK = ". If each key may keep its row until it changes";
@@ -94,8 +101,10 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
             if (gap.isPresent()) {
                 ask(
                         output,
-                        gap.get()
-                                + ". Reset the whole shadow to the beginning of its inputs, or write the table to a new topic");
+                        gap.get() + ". Reset the whole shadow to the beginning of its inputs, or "
+                                + (own.obstacleToMending(output).isEmpty()
+                                        ? "mend the output after the switch"
+                                        : "write the table to a new topic"));
             } else if (canTell && records <= left && obstacle.isEmpty()) {
                 left -= records;
                 TableCorrection.Differences rows = comparison.count();
@@ -105,15 +114,16 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
                                     .filter(any -> rows.surplus() > 0))
                             .ifPresentOrElse(
                                     cause -> ask(output, cause + ", and there are " + rows + CORRECT),
-                                    () -> lines.add(warningOf(output, rows)));
+                                    () -> lines.addAll(warningOf(output, rows)));
                 }
             } else if (doubt.isPresent()) {
                 ask(output, doubt.get() + CORRECT);
             } else if (obstacle.isPresent()) {
-                lines.add(notCompared(output, obstacle.get()));
+                lines.addAll(notCompared(output, obstacle.get()));
             } else {
                 lines.add("output " + output + " is large, and is compared only at the end of this run");
                 postpone.accept(new PostponedComparison(
+                        this,
                         comparison,
                         output,
                         shadow.settledEnds(Set.of(output, new ShadowTopics(shadow.id()).copyOf(output)))));
@@ -140,28 +150,41 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
 
     /** Returns what the consumers of an empty output will lack. */
     Optional<String> warningOfNew(String output) {
-        if (!shadow.isUnwritten(new ShadowTopics(shadow.id()).copyOf(output))) {
-            return Optional.of("output " + output
-                    + " is empty, and the results so far stay in its copy. If it is a table, use --correct " + output);
+        boolean hasResults = !shadow.isUnwritten(new ShadowTopics(shadow.id()).copyOf(output));
+        Optional<String> gap = gapInCopy(output);
+        if (!hasResults && gap.isEmpty()) {
+            return Optional.empty();
         }
-        return gapInCopy(output)
-                .map(gap -> "output " + output + " is empty, and will lack each row until it changes: " + gap + ". "
-                        + TableOutput.remedy(output));
+        outdated.accept(output);
+        if (own.obstacleToMending(output).isEmpty()) {
+            return Optional.of(own.warningAbout(output));
+        }
+        return Optional.of("output " + output
+                + (hasResults
+                        ? " is empty, and the results so far stay in its copy. If it is a table, use --correct "
+                                + output
+                        : " is empty, and will lack each row until it changes: " + gap.orElseThrow() + ". "
+                                + TableOutput.remedy(output)));
     }
 
-    static String warningOf(String output, TableCorrection.Differences rows) {
-        return uncorrected(output, "it differs from the shadow's copy, with " + rows);
+    List<String> warningOf(String output, TableCorrection.Differences rows) {
+        return warning(output, "differs from the shadow's copy, with " + rows);
     }
 
-    static String uncorrected(String output, String cause) {
-        return "WARNING: " + TableOutput.warning(output, cause)
-                + ". Or run the same code as another shadow, and switch to that with --correct " + output;
+    List<String> notCompared(String output, String cause) {
+        return warning(output, "is not compared with the shadow's copy: " + cause);
     }
 
-    static String notCompared(String output, String cause) {
-        return "WARNING: output " + output + " is not compared (" + cause
-                + "). If the new code computes other rows, each key keeps its old one until it changes. "
-                + TableOutput.remedy(output);
+    private List<String> warning(String output, String finding) {
+        outdated.accept(output);
+        return List.of("output " + output + " " + finding, uncorrected(output, own));
+    }
+
+    static String uncorrected(String output, Deployment ofShadow) {
+        return "WARNING: " + ofShadow.warningAbout(output)
+                + (ofShadow.obstacleToMending(output).isEmpty()
+                        ? ""
+                        : ". Or run the same code as another shadow, and switch to that with --correct " + output);
     }
 
     /** Returns why the shadow may have changed rows that its copy does not show. */
@@ -304,6 +327,7 @@ record TableCheck(Party shadow, ShadowRecord record, Deployment theirs, Deployme
     }
 
     private void ask(String output, String cause) {
+        outdated.accept(output);
         check.ask(UNCORRECTED, Set.of(), "output " + output + " may keep outdated rows: " + cause + RISK);
     }
 }

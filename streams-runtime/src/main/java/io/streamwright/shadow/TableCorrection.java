@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.PeekingIterator;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
-import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
@@ -68,7 +67,8 @@ final class TableCorrection {
         return count();
     }
 
-    void run(Consumer<String> progress) {
+    /** Returns whether each key now has the row of the shadow alone. */
+    boolean run(Consumer<String> progress) {
         Map<TopicPartition, Long> ends = shadow.settledEnds(Set.of(output, copy));
         try (var byPlace = new FingerprintSort(MAX_BUFFERED_RECORDS)) {
             if (compare(ends, byPlace::add).surplus > 0) {
@@ -85,14 +85,14 @@ final class TableCorrection {
         progress.accept("corrected " + (changed + surplus) + " rows of " + output);
         if (undecided > 0) {
             progress.accept(
-                    "WARNING: " + undecided + " rows of " + output
+                    undecided + " rows of " + output
                             + " stay as the original has written them. The shadow has not changed them since its savepoint, and their values of that time may be compacted or deleted");
         }
         if (moved > 0) {
-            progress.accept("WARNING: " + moved + " keys of " + output
-                    + " keep an older row in another partition, with which a consumer may end. "
-                    + TableOutput.remedy(output));
+            progress.accept(moved + " keys of " + output
+                    + " keep an older row in another partition, with which a consumer may end");
         }
+        return undecided + moved == 0;
     }
 
     private Differences compare(Map<TopicPartition, Long> ends, Consumer<Fingerprint> writes) {

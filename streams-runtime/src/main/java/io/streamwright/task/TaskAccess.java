@@ -12,6 +12,7 @@ import io.streamwright.task.input.Restriction;
 import io.streamwright.task.output.Output;
 import java.util.Collection;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
@@ -46,6 +47,9 @@ public interface TaskAccess {
 
     /** Confines the task to some inputs. Call it at most once, before the task opens. */
     void restrict(Restriction restriction);
+
+    /** Keeps the task from all processing in each turn at whose start a condition holds. Call it at most once. */
+    void holdWhile(BooleanSupplier condition);
 
     /** Puts something around the processing of each record. */
     void wrapDelivery(UnaryOperator<Delivery> wrapper);

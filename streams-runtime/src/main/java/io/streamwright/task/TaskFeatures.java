@@ -23,6 +23,7 @@ import io.streamwright.task.time.NodeTime;
 import java.util.Collection;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -167,6 +168,11 @@ final class TaskFeatures implements TaskAccess {
     @Override
     public void restrict(Restriction restriction) {
         intake.orders().restrict(restriction);
+    }
+
+    @Override
+    public void holdWhile(BooleanSupplier condition) {
+        intake.orders().holdWhile(condition);
     }
 
     @Override

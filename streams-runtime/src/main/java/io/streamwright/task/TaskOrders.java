@@ -14,6 +14,7 @@ import io.streamwright.task.time.OperatorTime;
 import io.streamwright.topology.OperatorWork;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +33,7 @@ final class TaskOrders implements OffsetKeeper {
     private final @Nullable TableGate tables;
 
     private Orders applied = Orders.NONE;
+    private BooleanSupplier isHeldAlone = () -> false;
     private boolean holdsRecords;
 
     private Optional<DrainMark> saved = Optional.empty();
@@ -61,6 +63,10 @@ final class TaskOrders implements OffsetKeeper {
         queues.confineTo(added);
     }
 
+    void holdWhile(BooleanSupplier condition) {
+        isHeldAlone = condition;
+    }
+
     Optional<OperatorWait> describeRestriction(UnaryOperator<String> labels) {
         return Optional.ofNullable(restriction)
                 .map(own -> new OperatorWait(OperatorWork.Kind.FILL, labels.apply(own.node()), own.description()));
@@ -69,9 +75,10 @@ final class TaskOrders implements OffsetKeeper {
     /** Decides whether the task {@link #holdsRecords} until its next turn. Unlike the other orders, that needs no open task. */
     void turnStarted(long nowMs) {
         Orders latest = source.latest();
-        holdsRecords = latest.holds(Hold.RECORDS) || latest.isQuiet(nowMs);
+        boolean isHeld = latest.holds(Hold.RECORDS) || isHeldAlone.getAsBoolean();
+        holdsRecords = isHeld || latest.isQuiet(nowMs);
         // A savepoint's pause is short, and could recur too often for any input to count as idle.
-        if (latest.holds(Hold.RECORDS) || restriction != null) {
+        if (isHeld || restriction != null) {
             time.noteHeldRecords();
         }
     }

@@ -77,6 +77,7 @@ final class ArrowsTest {
                     "io.streamwright.replay",
                     "io.streamwright.control",
                     "io.streamwright.shadow",
+                    "io.streamwright.mend",
                     "io.streamwright.change.command",
                     "io.streamwright.change.shadow")
             .should()

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every package has a description, is non-null by default, and is exported if it is public. */
 final class PackageInfoTest {
     private static final Pattern API = Pattern.compile(
-            "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|sink|json|micrometer|runtime|log|drain|replay|reset|savepoint|shadow|testing))?");
+            "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|sink|json|micrometer|runtime|log|drain|mend|replay|reset|savepoint|shadow|testing))?");
     private static final Pattern EXPORT_TO_ALL = Pattern.compile("(?m)^ *exports ([\\w.]+);");
 
     @Test

@@ -72,10 +72,11 @@ final class PackageMap {
             reset         : . errors topology loop log assign runtime change.replay task.input control change.command change.input
             savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct change.fill
             drain         : . errors log control change.command
+            mend          : . errors loop log task.input control change.command change.correct change.fill change.replay
             replay        : . log loop topology change.replay task.sink control change.command change.deploy change.input
             shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct change.deploy
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            cli           : PUBLIC log log.embedded reset savepoint replay drain shadow change.command
+            cli           : PUBLIC log log.embedded reset savepoint replay drain mend shadow change.command
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store

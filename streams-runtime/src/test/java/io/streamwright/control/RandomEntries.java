@@ -31,7 +31,7 @@ final class RandomEntries {
     }
 
     Entry next() {
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(22)) {
             case 0 -> new Entry.Store(name(), store());
             case 1 -> new Entry.Store(RecordedFill.NAME, fill().toRecord());
             case 2 -> new Entry.Topics(topics());
@@ -65,6 +65,10 @@ final class RandomEntries {
                         flag(),
                         flag())));
             case 15 -> new Entry.Corrections(number(), some(this::correction), name(), names());
+            case 16 ->
+                new Entry.OutputTopics(
+                        byName(() -> new OutputTopic(topicId(), flag(), maybe(() -> name() + " " + name()))));
+            case 17 -> new Entry.Mend(number(), count(), oneOf(List.of(Entry.Mend.Stage.values())), name(), number());
             default -> new Entry.Noted(Keys.HISTORY_PREFIX + random.nextLong(), event());
         };
     }

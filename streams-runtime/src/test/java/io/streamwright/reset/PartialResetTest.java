@@ -61,7 +61,7 @@ final class PartialResetTest extends OutputsFixture {
         resetOnly("app-others-changelog");
         run(ORDERS);
 
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not filled"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
     @ParameterizedTest

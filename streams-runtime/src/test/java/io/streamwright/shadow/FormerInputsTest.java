@@ -81,7 +81,7 @@ final class FormerInputsTest extends SwitchFixture {
                 .hasMessageContainingAll(
                         "--accept partial-state", "stores [sums]: their past inputs are not on record");
         run(tool());
-        assertThat(lines).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(lines).anyMatch(line -> line.contains("output out may differ"));
     }
 
     @Test
@@ -127,7 +127,7 @@ final class FormerInputsTest extends SwitchFixture {
 
         run(tool());
 
-        assertThat(lines).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(lines).anyMatch(line -> line.contains("output out may differ"));
     }
 
     @Test

@@ -56,10 +56,9 @@ final class InterruptedCorrectionTest extends SwitchFixture {
 
         assertThat(values("out")).containsExactly(1L);
         assertThat(lines)
-                .singleElement()
-                .asString()
-                .startsWith("WARNING: output out is not corrected")
-                .contains("another shadow");
+                .hasSize(2)
+                .anyMatch(line -> line.contains("too late"))
+                .anyMatch(line -> line.endsWith("streamwright mend out"));
         assertThat(late.plan()).containsAll(lines);
     }
 
@@ -94,6 +93,6 @@ final class InterruptedCorrectionTest extends SwitchFixture {
 
         run(tool().correcting(Set.of("out")));
 
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out may differ"));
     }
 }

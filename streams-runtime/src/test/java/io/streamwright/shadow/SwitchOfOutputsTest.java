@@ -245,13 +245,15 @@ final class SwitchOfOutputsTest extends SwitchFixture {
     }
 
     @Test
-    void onlyUserCodeGivesOtherRows_warns() {
+    void onlyUserCodeGivesOtherRows_warnsAndTheSuccessorShowsIt() {
         startOriginal(sums(in -> in), 111);
         startShadow(sums(in -> in.mapValues(value -> 2 * value)));
 
         run(tool());
 
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out may differ"));
+        assertThat(SimulatedImage.of(shadow.cluster(), shadow.id()).deployment().outputsToMend())
+                .containsExactly("out");
     }
 
     @ParameterizedTest
@@ -324,7 +326,7 @@ final class SwitchOfOutputsTest extends SwitchFixture {
 
         run(tool());
 
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out is not corrected"));
+        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out may differ"));
     }
 
     @Test

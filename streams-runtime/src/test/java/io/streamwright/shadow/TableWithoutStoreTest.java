@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class TableWithoutStoreTest extends SwitchFixture {
     @ParameterizedTest
-    @CsvSource({"app,output out is not corrected", "moved,output out keeps outdated rows if"})
+    @CsvSource({"app,output out is not corrected", "moved,output out is not corrected"})
     void filterIsAddedBeforeTheOutput_deploymentWarns(String id, String warning) {
         copyARow();
         Savepoint saved = save();

@@ -37,6 +37,7 @@ public final class Streamwright {
                 new SavepointCommand(streams),
                 new DrainCommand(streams),
                 new ResumeCommand(streams),
+                new MendCommand(streams),
                 new RescaleCommand(streams),
                 new CompareCommand(streams),
                 new SwitchCommand(streams),

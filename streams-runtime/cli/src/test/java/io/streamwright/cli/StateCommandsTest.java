@@ -2,6 +2,7 @@ package io.streamwright.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
@@ -13,6 +14,7 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
+import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.ValueMapper;
 import io.streamwright.runtime.StreamsApp;
 import java.io.ByteArrayOutputStream;
@@ -98,6 +100,44 @@ final class StateCommandsTest {
 
         succeed("savepoint create ./c SHOP");
         assertThat(succeed("savepoint get ./c totals ann").lines()).containsExactly("ann\t{\"totalCents\":520}");
+    }
+
+    @Test
+    @Tag("slow")
+    void tableGetsAnOutput_statusShowsItUntilItIsMended() throws Exception {
+        succeed("topics create out SHOP");
+        Files.writeString(directory.resolve("stale.txt"), "eve:1\n");
+        succeed("produce out ./stale.txt --key-separator : SHOP");
+        var builder = new StreamsBuilder();
+        payments(builder, Long::parseLong)
+                .count(Materialized.as("counts"))
+                .toStream()
+                .mapValues(String::valueOf)
+                .to("out", Produced.valueSerde(Serdes.String()));
+        try (var app = new StreamsApp(builder.build(), settings)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofSeconds(30))).isTrue();
+            await().until(() -> app.status().readiness().reason().endsWith("with 1 output to mend."));
+            assertThat(app.outdatedOutputs()).containsExactly("out");
+            assertThat(outdatedOutputsMetric(app)).isEqualTo(1);
+
+            assertThat(succeed("mend out --dry-run SHOP")).contains("would delete all other keys of out");
+            assertThat(execute("mend out SHOP", 2)).contains("--accept other-producers");
+            assertThat(execute("mend in SHOP", 2)).contains("no output of a table", "[out]");
+            assertThat(succeed("mend out --accept other-producers SHOP")).contains("equals its table; deleted keys: 1");
+
+            await().until(() -> app.outdatedOutputs().isEmpty());
+            assertThat(outdatedOutputsMetric(app)).isEqualTo(0);
+        }
+        assertThat(succeed("consume out SHOP").lines()).contains("ann\t1", "bob\t1");
+    }
+
+    private static Object outdatedOutputsMetric(StreamsApp app) {
+        return app.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("outdated-outputs"))
+                .findAny()
+                .orElseThrow()
+                .metricValue();
     }
 
     @Test
@@ -275,9 +315,7 @@ final class StateCommandsTest {
     private <T> void run(Class<T> type, LongFunction<T> make, ToLongFunction<T> cents, ValueMapper<String, Long> parser)
             throws InterruptedException {
         var builder = new StreamsBuilder();
-        KGroupedStream<String, Long> payments = builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
-                .mapValues(parser, Named.as("parse"))
-                .groupByKey();
+        KGroupedStream<String, Long> payments = payments(builder, parser);
         payments.aggregate(
                 () -> make.apply(0),
                 (key, paid, total) -> make.apply(cents.applyAsLong(total) + paid),
@@ -287,6 +325,12 @@ final class StateCommandsTest {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofSeconds(30))).isTrue();
         }
+    }
+
+    private static KGroupedStream<String, Long> payments(StreamsBuilder builder, ValueMapper<String, Long> parser) {
+        return builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .mapValues(parser, Named.as("parse"))
+                .groupByKey();
     }
 
     /** Writes a prefix of five bytes, and an amount in three. */

@@ -166,8 +166,13 @@ public final class Preflight {
 
     /** Notes that the command writes in transactions. */
     public void needWriter() {
+        needWriter(application.transactionalId());
+    }
+
+    /** Notes that it does so with another of the application's transactional ids. */
+    public void needWriter(String transactionalId) {
         try {
-            topics.checkWriter(application.transactionalId());
+            topics.checkWriter(transactionalId);
         } catch (AuthorizationException refused) {
             lack(new Acl(WRITE, ResourceType.TRANSACTIONAL_ID, application.id() + "-", true));
         }

@@ -9,12 +9,12 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Correction;
+import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EndCheck;
 import io.streamwright.control.Entry;
-import io.streamwright.control.TableOutput;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.loop.Jitter;
@@ -100,8 +100,9 @@ public final class CorrectionFeed {
         }
     }
 
-    static void warn(String output, String cause) {
-        LOG.warn("{}", TableOutput.warning(output, cause));
+    /** The output gets its warning when the corrections end. */
+    static void leftOut(String output, String cause) {
+        LOG.info("the corrections of output {} leave keys out: {}", output, cause);
     }
 
     /** Returns what gives a new task its parts, if it has any. The tasks take turns to read their keys, since each read has a consumer. */
@@ -147,13 +148,16 @@ public final class CorrectionFeed {
             return KeyBatch.END;
         }
         return KeyBatch.read(log, part.correction, part.partition, offset)
-                .map(keys -> keys.withTimestamps(AgeLimits.acceptedBy(
-                        part.output, settingsOf(part.output), writer.clock().nowMs())))
+                .map(keys -> {
+                    long maxAgeMs = AgeLimits.maxAgeMs(settingsOf(part.output));
+                    long nowMs = writer.clock().nowMs();
+                    return keys.withTimestamps(timestamp -> AgeLimits.accepted(timestamp, maxAgeMs, nowMs));
+                })
                 .orElseGet(() -> {
                     if (!isRecorded()) {
                         return KeyBatch.END;
                     }
-                    warn(
+                    leftOut(
                             part.output,
                             "the former keys of store " + part.correction.store() + " were deleted from topic "
                                     + part.correction.topic());
@@ -188,11 +192,7 @@ public final class CorrectionFeed {
                     ? recorded.withCorrections(Entry.Corrections.NONE).withOutdatedOutputs(failed)
                     : recorded);
             current = Entry.Corrections.NONE;
-            LOG.info(
-                    "application {} has corrected the outputs {}{}",
-                    applicationId,
-                    own.outputs(),
-                    failed.isEmpty() ? "" : ", except for the keys of " + failed + " that it has warned about");
+            report(own, failed);
             purge(own);
         } else if (DeploymentTopic.highWatermark(log.topics(), applicationId) > readOffset
                 && !writer.topic().hasOpenTransaction()) {
@@ -203,6 +203,22 @@ public final class CorrectionFeed {
                 current = Entry.Corrections.NONE;
             }
         }
+    }
+
+    private void report(Entry.Corrections sent, Set<String> failed) {
+        Deployment recorded = writer.topic().read().deployment();
+        Set<String> corrected = Sets.difference(sent.outputs(), Sets.union(failed, recorded.outdatedOutputs()));
+        if (!corrected.isEmpty()) {
+            LOG.info(
+                    "application {} has corrected the outputs {} in the keys that a restore or rebuild had changed",
+                    applicationId,
+                    corrected);
+        }
+        Sets.difference(sent.outputs(), corrected)
+                .forEach(output -> LOG.warn(
+                        "application {} has sent its corrections, but {}",
+                        applicationId,
+                        recorded.warningAbout(output)));
     }
 
     private boolean isSent(Entry.Corrections own, Map<TopicPartition, OffsetAndMetadata> committed) {

@@ -1,6 +1,7 @@
 package io.streamwright.change.correct;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
@@ -13,6 +14,8 @@ import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TopicRef;
+import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The way from a table to an output.
@@ -29,9 +33,18 @@ import java.util.stream.Collectors;
  * @param streams the {@code toStream} operators that reach the output; only one unless there is an obstacle
  * @param sink the node that writes it
  * @param tables the operators from those streams back to the nearest stores of rows
+ * @param obstacle why it gets no corrections
+ * @param obstacleToMending why it cannot be mended either
  */
 public record OutputPath(
-        List<TableOperator> streams, String sink, List<TableOperator> tables, Optional<Obstacle> obstacle) {
+        List<TableOperator> streams,
+        String sink,
+        List<TableOperator> tables,
+        Optional<Obstacle> obstacle,
+        Optional<Obstacle> obstacleToMending) {
+    /** The stream operators that keep the key and no state, so that they turn a table into a table. */
+    private static final Set<String> ROW_METHODS = Set.of("mapValues", "filter", "filterNot", "peek");
+
     /** Returns the paths of a topology, by the names of their outputs. */
     public static Map<String, OutputPath> allOf(Blueprint topology, String applicationId) {
         var flow = new Flow(topology);
@@ -53,12 +66,20 @@ public record OutputPath(
                     .flatMap(stream -> tablesBefore(stream, topology).stream())
                     .distinct()
                     .toList();
+            Optional<Obstacle> ofTopic = obstacleAt(sink, topology, applicationId);
+            TableOperator stream = own.get(0);
+            boolean hasPartitioner = sink.partitioner() != null
+                    && sink.topic().filter(TopicRef::internal).isEmpty();
             return new OutputPath(
                     own,
                     sink.name(),
                     tables,
-                    obstacleAt(sink, topology, applicationId)
-                            .or(() -> obstacleBefore(sink, own.get(0), tables, topology)));
+                    hasPartitioner
+                            ? Optional.of(Obstacle.ROUTED)
+                            : ofTopic.or(() -> obstacleBefore(
+                                    sink.parents().equals(List.of(stream.node())), stream, tables, topology)),
+                    ofTopic.or(() ->
+                            obstacleBefore(!rowSteps(stream, sink, topology).isEmpty(), stream, tables, topology)));
         });
     }
 
@@ -97,7 +118,7 @@ public record OutputPath(
         if (sink.topic().filter(TopicRef::internal).isPresent()) {
             return Optional.of(Obstacle.DATABASE);
         }
-        if (sink.topic().isEmpty() || sink.partitioner() != null) {
+        if (sink.topic().isEmpty()) {
             return Optional.of(Obstacle.ROUTED);
         }
         TopicRef topic = sink.topic().get();
@@ -111,7 +132,7 @@ public record OutputPath(
     }
 
     private static Optional<Obstacle> obstacleBefore(
-            SinkNode sink, TableOperator stream, List<TableOperator> tables, Blueprint topology) {
+            boolean reachesSink, TableOperator stream, List<TableOperator> tables, Blueprint topology) {
         List<StoreNode> stores = tables.stream()
                 .flatMap(table -> table.store().stream())
                 .map(store -> Objects.requireNonNull(topology.stores().get(store)))
@@ -124,7 +145,7 @@ public record OutputPath(
                                 || (isSuppressed && rows.windows().isPresent()))) {
             return Optional.of(Obstacle.FINAL);
         }
-        if (!sink.parents().equals(List.of(stream.node()))) {
+        if (!reachesSink) {
             return Optional.of(Obstacle.STEPS);
         }
         if (tables.stream()
@@ -136,6 +157,51 @@ public record OutputPath(
             return Optional.of(Obstacle.UNLOGGED);
         }
         return stream.usesState() ? Optional.of(Obstacle.STATEFUL) : Optional.empty();
+    }
+
+    /** Returns the nodes from behind a stream up to its sink; none unless they form one line of {@link #ROW_METHODS}. */
+    private static List<String> rowSteps(TableOperator stream, TopologyNode sink, Blueprint topology) {
+        List<String> steps = new ArrayList<>(List.of(sink.name()));
+        for (List<String> parents = sink.parents(); !parents.equals(List.of(stream.node())); ) {
+            if (parents.size() != 1 || !hasRowMethod(parents.get(0), topology)) {
+                return List.of();
+            }
+            steps.add(0, parents.get(0));
+            parents = Iterables.getOnlyElement(topology.nodes(parents)).parents();
+        }
+        return steps;
+    }
+
+    private static boolean hasRowMethod(String node, Blueprint topology) {
+        return topology.tables().ofNode(node) == null
+                && topology.subTopologies().stream()
+                        .flatMap(part -> Stream.ofNullable(part.callSites().get(node)))
+                        .anyMatch(site -> ROW_METHODS.contains(site.method()));
+    }
+
+    /** Returns the nodes that a row passes from behind the stream up to the sink, if the output can be mended. */
+    List<String> rowSteps(Blueprint topology) {
+        return rowSteps(streams.get(0), Iterables.getOnlyElement(topology.nodes(Set.of(sink))), topology);
+    }
+
+    /** Returns whether its keys are those of an aggregation that drops old windows. */
+    public boolean hasWindows(Blueprint topology) {
+        return streams.stream().anyMatch(stream -> hasWindows(stream, topology));
+    }
+
+    private static boolean hasWindows(TableOperator table, Blueprint topology) {
+        List<TableOperator> parents = topology.tables().parentsOf(table);
+        return switch (table.kind()) {
+            case OF_STREAM ->
+                table.store()
+                        .map(topology.stores()::get)
+                        .flatMap(store -> store.content().windows())
+                        .isPresent();
+            case SOURCE, TO_TABLE, AGGREGATION -> false;
+            case SUBSCRIPTIONS -> hasWindows(parents.get(0), topology);
+            case TRANSFORMATION, JOIN, FOREIGN_KEY_JOIN, SUPPRESSION, FINAL_RESULTS, TO_STREAM ->
+                parents.stream().anyMatch(parent -> hasWindows(parent, topology));
+        };
     }
 
     public boolean isOfDatabase() {

@@ -40,10 +40,10 @@ final class RowSender implements AutoCloseable {
     /** The store that had the keys, or else all that can have taken its place. */
     private final List<String> keyStores;
 
-    /** Whether the output's rows depend only on the store that had the keys. */
+    /** Whether the output's rows are those of the store that had the keys. A function in between may have been another one. */
     private final boolean isOnlyStore;
 
-    private boolean hasWarned;
+    private boolean hasFailed;
 
     RowSender(Part part, TaskContext task, NodeCalls nodes) {
         String former = part.correction().store();
@@ -55,8 +55,9 @@ final class RowSender implements AutoCloseable {
         this.rows = stream.rows().orElseThrow().open(context);
         this.stores = part.path().stores();
         this.keyStores = stores.contains(former) ? List.of(former) : List.copyOf(stores);
-        this.isOnlyStore =
-                stores.equals(Set.of(former)) && part.path().buffers().isEmpty();
+        this.isOnlyStore = stores.equals(Set.of(former))
+                && part.path().buffers().isEmpty()
+                && !part.path().mayOmitKeys();
     }
 
     /** Handles a key as one unit of work. */
@@ -82,7 +83,7 @@ final class RowSender implements AutoCloseable {
         } catch (RuntimeException unreadable) {
             difference = Causes.message(unreadable);
         }
-        warn("the serde of store " + String.join(" or ", keyStores) + " does not suit some former keys of store "
+        leaveOut("the serde of store " + String.join(" or ", keyStores) + " does not suit some former keys of store "
                 + part.correction().store() + " (" + difference + ")");
         return Optional.empty();
     }
@@ -97,7 +98,7 @@ final class RowSender implements AutoCloseable {
 
     private void send(Object key, long timestamp) {
         if (stores.stream().anyMatch(store -> mayHaveExpired(store, key))) {
-            warn("some windows of " + stores
+            leaveOut("some windows of " + stores
                     + " have closed and left their store, so it has only their repeated results");
             return;
         }
@@ -128,13 +129,13 @@ final class RowSender implements AutoCloseable {
 
     /** Returns whether it has left a key uncorrected. */
     boolean hasFailed() {
-        return hasWarned;
+        return hasFailed;
     }
 
-    private void warn(String cause) {
-        if (!hasWarned) {
-            hasWarned = true;
-            CorrectionFeed.warn(part.output(), cause);
+    private void leaveOut(String cause) {
+        if (!hasFailed) {
+            hasFailed = true;
+            CorrectionFeed.leftOut(part.output(), cause);
         }
     }
 

@@ -1,4 +1,4 @@
-/** Internal: corrects the outputs of tables whose rows a restore or a rebuild has replaced. */
+/** Internal: the tasks' part in correcting the outputs of tables after a restore or a rebuild, and in mending them for a command. */
 @NullMarked
 package io.streamwright.change.correct;
 

@@ -68,8 +68,10 @@ record Comparison(
         addHistory(after, fill, impairedBefore);
 
         Deployment next = planned.map(recorded.withStores(after)::withFill).orElseGet(() -> recorded.withStores(after));
+        // The rows that a mend has sent so far may be those of other operators.
+        boolean hasSameGraph = recorded.withGraph(declared.graph()).equals(recorded);
         return needsRecord(next)
-                ? withOutputs(next, matching)
+                ? withOutputs(hasSameGraph ? next : next.withoutMend(), matching)
                         .withGraph(declared.graph())
                         .withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
                 : next;

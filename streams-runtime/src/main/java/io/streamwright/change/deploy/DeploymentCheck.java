@@ -1,10 +1,13 @@
 package io.streamwright.change.deploy;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.correct.CorrectionFeed;
+import io.streamwright.change.correct.MendFeed;
+import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.fill.LookupWait;
@@ -28,6 +31,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.task.input.Orders;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashSet;
@@ -35,7 +39,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -246,7 +252,8 @@ public final class DeploymentCheck {
                     .forEach(output -> LOG.warn(
                             "{}",
                             TableOutput.warning(
-                                    output, "the application cannot write topic " + deploymentTopic.name())));
+                                    output,
+                                    Optional.of("the application cannot write topic " + deploymentTopic.name()))));
             // Applications whose topics are created by hand must run without this one.
             LOG.warn(
                     "cannot record the deployment of application {}, so incompatible changes of its stores may go unnoticed. Create topic {}"
@@ -276,6 +283,15 @@ public final class DeploymentCheck {
     /** Returns what the tasks must correct. That is final once {@link #record} has returned. */
     public CorrectionFeed corrections() {
         return corrections;
+    }
+
+    /** Creates what gives the steps of a mend to the tasks. */
+    public MendFeed createMendFeed(Supplier<TaskLayout> tasks, Orders.Source orders, Executor background) {
+        Map<String, OutputPath> served = Maps.filterEntries(
+                corrections.paths(),
+                path -> OutputCheck.obstacleToMending(path.getKey(), path.getValue(), declared.accepted())
+                        .isEmpty());
+        return new MendFeed(topology, served, tasks, fills, writer, orders, background);
     }
 
     private void follow(Optional<RecordedFill> next) {
@@ -311,7 +327,8 @@ public final class DeploymentCheck {
     private Decision decide() {
         // Without READ on the topic, the application runs as it does without the topic, and record() says so.
         image = deploymentTopic.readIfAllowed();
-        var facts = new LogFacts(declared, image, topics, missingChangelogs);
+        var facts = new LogFacts(
+                declared, image, topics, missingChangelogs, corrections.paths().keySet());
         missingChangelogs = facts.missingChangelogs();
         hasSeenTopicIds = facts.ids().values().stream().anyMatch(id -> !id.equals(Uuid.ZERO_UUID));
         topicId = facts.idOf(deploymentTopic.name());

@@ -48,9 +48,15 @@ final class LogFacts {
      * Reads the topics.
      *
      * @param missingEarlier the {@link #missingChangelogs} of this start's previous comparison
+     * @param outputs those of tables
      * @throws IncompatibleDeploymentException if a repair has not ended
      */
-    LogFacts(Declaration declared, DeploymentImage image, LogTopics topics, Set<String> missingEarlier) {
+    LogFacts(
+            Declaration declared,
+            DeploymentImage image,
+            LogTopics topics,
+            Set<String> missingEarlier,
+            Set<String> outputs) {
         this.applicationId = declared.applicationId();
         this.topology = declared.topology();
         this.layout = declared.layout();
@@ -69,7 +75,8 @@ final class LogFacts {
         List<String> identified = Streams.concat(
                         Stream.of(DeploymentTopic.nameFor(applicationId)),
                         ofStores.stream(),
-                        declared.readers().uses().rowKeySet().stream())
+                        declared.readers().uses().rowKeySet().stream(),
+                        outputs.stream())
                 .filter(existing::contains)
                 .distinct()
                 .toList();
@@ -121,7 +128,7 @@ final class LogFacts {
         return missingChangelogs;
     }
 
-    /** Returns the ids of the deployment topic, and of the stores' changelogs and inputs. */
+    /** Returns the ids of the deployment topic, of the stores' changelogs and inputs, and of the tables' outputs. */
     Map<String, Uuid> ids() {
         return ids;
     }

@@ -11,6 +11,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
+import io.streamwright.control.OutputTopic;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
@@ -39,11 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Decides what a deployment owes to the outputs of its tables.
  *
  * <p><b>Rule: an output whose rows are computed differently than before is corrected if a fill gives its table all rows, and is otherwise
- * named in a warning.</b> Corrections that are still owed pass to the output's present table. Used for one check.
+ * marked as outdated, until it is mended.</b> Corrections that are still owed pass to the output's present table. Used for one check.
  */
 final class OutputCheck {
-    /** A new name for the table's own store would empty that of a stream. */
-    private static final String BY_NEW_STORE = "To send it all rows, pass its table through a filter with a new store";
 
     private final Declaration declared;
     private final LogFacts facts;
@@ -55,6 +54,7 @@ final class OutputCheck {
     /** Gives the topic of an output, which for a shadow is its copy. */
     private final UnaryOperator<String> writtenFor;
 
+    private final Map<String, OutputTopic> topics;
     private final Deployment before;
     private final Deployment next;
     private final DeploymentReport report;
@@ -63,8 +63,8 @@ final class OutputCheck {
     private final Fill fill;
 
     private final List<Correction> corrections = new ArrayList<>();
-    private final Set<String> warned = new HashSet<>();
-    private final Set<String> renewed = new HashSet<>();
+    /** The outputs that this start finds to differ from their tables. */
+    private final Set<String> outdated = new TreeSet<>();
 
     OutputCheck(
             Declaration declared,
@@ -83,6 +83,7 @@ final class OutputCheck {
         this.writtenFor = writtenFor;
         this.before = facts.image().deployment();
         this.next = next;
+        this.topics = Map.copyOf(Maps.transformEntries(paths, this::topicOf));
         this.report = report;
         Fill planned = next.fill().map(RecordedFill::fill).orElse(Fill.NONE);
         boolean goesOn = before.fill()
@@ -103,13 +104,43 @@ final class OutputCheck {
                     .map(all -> Optional.ofNullable(all.get(name)))
                     .orElseGet(() -> infer(name, path, now));
             former.ifPresentOrElse(old -> compare(name, path, old, now), () -> checkNew(name, path));
-            boolean staysOutdated = former.filter(TableOutput::isOutdated).isPresent() && !renewed.contains(name);
-            outputs.put(name, now.with(true, staysOutdated || warned.contains(name)));
+            checkTopic(name, path);
+            outputs.put(
+                    name, now.with(true, former.filter(TableOutput::isOutdated).isPresent()));
         });
         // Tasks that had begun must wait for a new fill.
         boolean goesOn = corrections.equals(owed.all()) && fill.id() == Fill.NONE.id();
         Deployment corrected = next.withCorrections(goesOn ? owed : Entry.Corrections.of(corrections));
-        return tables.all().isEmpty() && outputs.isEmpty() ? corrected : corrected.withOutputs(outputs);
+        if (tables.all().isEmpty() && outputs.isEmpty()) {
+            return corrected;
+        }
+        Deployment result =
+                corrected.withOutputs(outputs).withOutputTopics(topics).withOutdatedOutputs(outdated);
+        result.outputsToMend().forEach(name -> report.warning(result.warningAbout(name)));
+        return result;
+    }
+
+    private OutputTopic topicOf(String name, OutputPath path) {
+        return new OutputTopic(
+                writtenFor.apply(name).equals(name) ? facts.idOf(name) : "",
+                path.hasWindows(declared.topology()),
+                obstacleToMending(name, path, declared.accepted()));
+    }
+
+    static Optional<String> obstacleToMending(String name, OutputPath path, AcceptedChanges accepted) {
+        return path.obstacleToMending()
+                .map(TableOutput.Obstacle::text)
+                .or(() -> accepted.has(AcceptedChanges.Kind.OUTPUT, name)
+                        ? Optional.of(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists it as shared")
+                        : Optional.empty());
+    }
+
+    /** A topic that was deleted has lost its rows. */
+    private void checkTopic(String name, OutputPath path) {
+        OutputTopic former = before.outputTopics().get(name);
+        if (former != null && !former.id().isEmpty() && !former.id().equals(facts.idOf(name)) && hasRows(path)) {
+            outdate(name);
+        }
     }
 
     /** Returns whether an output that is no longer written comes to differ from its stores. */
@@ -183,16 +214,13 @@ final class OutputCheck {
             // A restore under a new id leaves no outputs recorded either, but has named those of its stores.
             boolean isUntold = writers.isEmpty() ? hasConsumedInput(path) : InputReaders.areOfEarlierRelease(writers);
             if (isUntold && path.mayOmitKeys()) {
-                report.warning("output " + name + " keeps outdated rows if this deployment has changed the operators "
-                        + now.steps()
-                        + " before it, which no earlier run has recorded. If they are unchanged, nothing is to be done. "
-                        + TableOutput.remedy(name));
+                warn(name); // unmarked, since most such starts change no code
             }
             return Optional.of(now);
         }
         writers.keySet().forEach(store -> removed.removeAll(recorded.storesBefore(store)));
         if (removed.size() != 1 || added.size() != 1) {
-            warn(name, "no single store is known to have preceded " + added);
+            outdate(name);
             return Optional.of(now);
         }
         return Optional.of(now.withStores(Sets.union(Sets.difference(now.stores(), added), removed)));
@@ -203,15 +231,15 @@ final class OutputCheck {
             return; // a mirror fills itself
         }
         String topic = writtenFor.apply(name);
-        if (!isFilled(path) && hasRows(path)) {
-            warned.add(name);
+        boolean lacksRows = !isFilled(path) && hasRows(path);
+        if (lacksRows && obstacleOf(name).isPresent()) {
+            outdated.add(name);
             report.warning("output " + name
                     + " is not filled: it is new, and gets the existing rows and open windows of its table"
                     + (path.stores().isEmpty() ? "" : " " + path.stores()) + " only when they change. "
-                    + (path.obstacle().isEmpty() ? BY_NEW_STORE : TableOutput.remedy(name)));
-        } else if (facts.existing().contains(topic) && facts.hasRecords(topic)) {
-            // The record forgets a former output in a reset, or in a restore under a new id.
-            warn(name, "it is new to this application, but already has records");
+                    + TableOutput.remedy(name));
+        } else if (lacksRows || (facts.existing().contains(topic) && facts.hasRecords(topic))) {
+            outdate(name); // the record forgets a former output in a reset, or in a restore under a new id
         }
     }
 
@@ -222,16 +250,12 @@ final class OutputCheck {
                 && now.with(true, former.isOutdated()).equals(former)) {
             return; // other instances may already follow what the first one has decided
         }
-        if (!former.keyFormat().equals(now.keyFormat())) {
-            warn(name, "its key serializer has changed, and no update replaces a row whose key had other bytes");
-        }
-        Sets.intersection(path.stores(), fill.cleared()).stream()
-                .filter(this::hasAnotherKeySerde)
-                .findFirst()
-                .ifPresent(store -> warn(name, "store " + store + " is rebuilt with another key serde"));
-        Set<String> streamed = replacedBeforeStreams(path);
-        if (!streamed.isEmpty()) {
-            warn(name, "the new rows of " + streamed + " reach it through toTable, which retracts no former ones");
+        // No update replaces a row whose key had other bytes, and toTable retracts no former rows.
+        if (losesFill
+                || !former.keyFormat().equals(now.keyFormat())
+                || Sets.intersection(path.stores(), fill.cleared()).stream().anyMatch(this::hasAnotherKeySerde)
+                || isReplacedBeforeStream(path)) {
+            outdate(name);
         }
         boolean hasSameStores = former.stores().equals(now.stores());
         boolean hasOtherOperators = hasSameStores
@@ -246,7 +270,7 @@ final class OutputCheck {
                 && (former.isOutdated()
                         || !Sets.difference(fill.targets(), fill.quiet()).containsAll(now.stores())
                         || !before.stores().keySet().containsAll(former.stores()))) {
-            warn(name, "the application has run without it");
+            outdate(name); // the application has run without it
         }
         if (isFilled(path) || !unsent.isEmpty()) {
             // A store that is rebuilt under its name retracts its own rows, but only through the present operators.
@@ -260,14 +284,7 @@ final class OutputCheck {
                                     former.stores(), store -> !now.stores().contains(store) || isClearedQuietly(store)),
                     unsent);
         } else if ((hasOtherOperators || !hasSameRows(former, now)) && !isRestoredInstead(former, now)) {
-            warned.add(name);
-            report.warning(
-                    "output " + name + " is not corrected, and keeps the rows that it got from " + former.stores()
-                            + ": the operators or stores before it have changed, and no table is rebuilt. "
-                            + (path.obstacle().isEmpty() && hasSameStores ? BY_NEW_STORE : TableOutput.remedy(name)));
-        }
-        if (losesFill) {
-            warn(name, "the fill of an earlier deployment has not ended, and no longer reaches it");
+            outdate(name); // no table is rebuilt
         }
     }
 
@@ -301,8 +318,8 @@ final class OutputCheck {
         return old != null && present != null && !KeyLayout.of(present).mayHaveSerdeOf(KeyLayout.of(old));
     }
 
-    /** Returns the stores that are filled without retracting anything, and whose rows reach an output through a stream and no other store. */
-    private Set<String> replacedBeforeStreams(OutputPath path) {
+    /** Returns whether a store is filled without retracting anything, and its rows reach an output through a stream and no other store. */
+    private boolean isReplacedBeforeStream(OutputPath path) {
         var flow = new Flow(declared.topology());
         Set<String> upstream = flow.to(path.tables().stream()
                 .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
@@ -319,8 +336,7 @@ final class OutputCheck {
                                 !other.equals(table) && flow.from(table.node()).contains(other.node())))
                 .flatMap(table -> table.store().stream())
                 .filter(Sets.difference(fill.targets(), fill.quiet())::contains)
-                .filter(store -> !isInUse(before.stores().get(store)) || isClearedQuietly(store))
-                .collect(Collectors.toCollection(TreeSet::new));
+                .anyMatch(store -> !isInUse(before.stores().get(store)) || isClearedQuietly(store));
     }
 
     /** Subscriptions are no rows, so clearing them retracts nothing. */
@@ -334,21 +350,18 @@ final class OutputCheck {
     private void replace(String name, OutputPath path, TableOutput former, Set<String> replaced, Set<String> unsent) {
         if (former.obstacle().isPresent()) {
             if (!former.stores().equals(path.stores()) || !replaced.isEmpty() || !unsent.isEmpty()) {
-                warn(
-                        name,
-                        "the rows of " + former.stores() + " are replaced, and "
-                                + former.obstacle().get().text());
+                outdate(name);
             }
             return;
         }
-        renewed.add(name);
+
         if (isFilled(path) && isBehindUnfinishedStore(former)) {
-            warn(name, "the rows of " + former.stores() + " are replaced before their fill has ended");
+            outdate(name);
         }
         // A restore has noted the keys of a store that the record lacks.
         Maps.filterKeys(before.stores(), replaced::contains).forEach((store, old) -> {
             if (!facts.existing().contains(old.topic())) {
-                warn(name, "the changelog of its former store " + store + " was deleted");
+                outdate(name);
             } else if (canTakeKeys(name, path, store, KeyLayout.of(old))) {
                 add(Correction.Kind.REPLACED, store, old, name, followedEnds(old, former));
             }
@@ -388,35 +401,28 @@ final class OutputCheck {
                 .toList();
     }
 
-    /** Returns whether an output's table can say which keys of a store are valid, and warns otherwise. */
+    /** Returns whether an output's table can say which keys of a store are valid. Otherwise the output is outdated. */
     private boolean canTakeKeys(String name, OutputPath path, String store, KeyLayout layout) {
         boolean isOwn = path.stores().contains(store) || path.buffers().contains(store);
         boolean isKept =
                 isOwn && path.stores().stream().map(before.stores()::get).allMatch(OutputCheck::isInUse);
-        String obstacle;
-        if (report.accepts(AcceptedChanges.Kind.OUTPUT, name)) {
-            obstacle = StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists it";
-        } else if (path.obstacle().isPresent()) {
-            obstacle = path.obstacle().get().text();
-        } else if (!(isOwn ? Set.of(store) : path.stores())
-                .stream()
-                        .map(next.stores()::get)
-                        .allMatch(present ->
-                                present != null && KeyLayout.of(present).takesKeysOf(layout))) {
-            obstacle = "its table now has other keys or partitions";
-        } else if (!isOwn
-                && path.stores().stream()
-                        .map(present -> KeyLayout.of(
-                                Objects.requireNonNull(next.stores().get(present))))
-                        .noneMatch(layout::mayHaveSerdeOf)) {
-            obstacle = "its table now has another key serde";
-        } else if (!isKept && tablesBefore(path).anyMatch(this::lacksEarlierRows)) {
-            obstacle = "a store before it starts empty or drops old windows";
-        } else {
-            return true;
+        boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
+                && path.obstacle().isEmpty()
+                && (isOwn ? Set.of(store) : path.stores())
+                        .stream()
+                                .map(next.stores()::get)
+                                .allMatch(present ->
+                                        present != null && KeyLayout.of(present).takesKeysOf(layout))
+                && (isOwn
+                        || path.stores().stream()
+                                .map(present -> KeyLayout.of(
+                                        Objects.requireNonNull(next.stores().get(present))))
+                                .anyMatch(layout::mayHaveSerdeOf))
+                && (isKept || tablesBefore(path).noneMatch(this::lacksEarlierRows));
+        if (!canTake) {
+            outdate(name);
         }
-        warn(name, "the rows of store " + store + " are replaced, and " + obstacle);
-        return false;
+        return canTake;
     }
 
     private boolean lacksEarlierRows(TableOperator table) {
@@ -488,9 +494,17 @@ final class OutputCheck {
         return store != null && store.isStore() && !store.isOrphaned();
     }
 
-    private void warn(String name, String cause) {
-        if (warned.add(name)) {
-            report.warning(TableOutput.warning(name, cause));
+    private void outdate(String name) {
+        if (outdated.add(name)) {
+            warn(name);
         }
+    }
+
+    private void warn(String name) {
+        report.warning(TableOutput.warning(name, obstacleOf(name)));
+    }
+
+    private Optional<String> obstacleOf(String name) {
+        return Objects.requireNonNull(topics.get(name)).obstacle();
     }
 }

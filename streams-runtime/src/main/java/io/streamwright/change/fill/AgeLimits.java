@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -24,6 +23,9 @@ public final class AgeLimits {
     /** Brokers before Kafka 4.0 also have the second. */
     private static final List<String> SETTINGS =
             List.of(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, "message.timestamp.difference.max.ms");
+
+    private static final long TRANSIT_MS = Duration.ofHours(1).toMillis();
+    private static final int MARGINS_PER_LIMIT = 10;
 
     private final Map<String, Limit> byNode;
 
@@ -45,13 +47,15 @@ public final class AgeLimits {
         return new AgeLimits(byNode);
     }
 
-    /** Returns a function that raises a timestamp if a topic with these settings would reject it as too old. */
-    public static LongUnaryOperator acceptedBy(String topic, Map<String, String> settings, long nowMs) {
-        var limit = new Limit(topic, maxAgeMs(settings));
-        return timestamp -> limit.accepted(timestamp, nowMs);
+    /** Returns a timestamp itself if a topic will accept that, and otherwise one that also outlasts an outage. */
+    public static long accepted(long timestamp, long maxAgeMs, long nowMs) {
+        long oldestMs = nowMs - maxAgeMs;
+        long marginMs = maxAgeMs / MARGINS_PER_LIMIT;
+        return timestamp >= oldestMs + Math.min(TRANSIT_MS, marginMs) ? timestamp : oldestMs + marginMs;
     }
 
-    private static long maxAgeMs(Map<String, String> settings) {
+    /** Returns how old a timestamp a topic with these settings accepts; {@link Long#MAX_VALUE} if any. */
+    public static long maxAgeMs(Map<String, String> settings) {
         if ("LogAppendTime".equals(settings.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))) {
             return Long.MAX_VALUE;
         }
@@ -68,15 +72,5 @@ public final class AgeLimits {
         return Optional.ofNullable(byNode.get(node));
     }
 
-    record Limit(String topic, long maxAgeMs) {
-        private static final long TRANSIT_MS = Duration.ofHours(1).toMillis();
-        private static final int MARGINS_PER_LIMIT = 10;
-
-        /** Returns a row's own timestamp if the topic will accept that, and otherwise one that also outlasts an outage. */
-        long accepted(long timestamp, long nowMs) {
-            long oldestMs = nowMs - maxAgeMs;
-            long marginMs = maxAgeMs / MARGINS_PER_LIMIT;
-            return timestamp >= oldestMs + Math.min(TRANSIT_MS, marginMs) ? timestamp : oldestMs + marginMs;
-        }
-    }
+    record Limit(String topic, long maxAgeMs) {}
 }

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class KeyScan {
+public final class KeyScan {
     private static final int BATCH_KEYS = 512;
     private static final int SUPPLIED_BATCH_KEYS = 16_384;
     private static final int SAVED_BYTES = 64;
-    private static final String LENGTH = "fill/key-bytes";
-    private static final String PART = "fill/key/";
-    private static final String ALIKE = "fill/alike";
-    private static final String TAKEN = "fill/keys";
+    private static final String LENGTH = "key-bytes";
+    private static final String PART = "key/";
+    private static final String ALIKE = "alike";
+    private static final String TAKEN = "keys";
 
     private final ListedKeys<Object> store;
+    private final String prefix;
     private final int batchKeys;
     private final long batchBytes;
     private final Queue<Listed<Object>> batch = new ArrayDeque<>();
@@ -38,15 +39,16 @@ final class KeyScan {
     private long alike;
     private long taken;
 
-    KeyScan(ListedKeys<Object> store) {
+    /** Takes the prefix of its names in the offset metadata. */
+    public KeyScan(ListedKeys<Object> store, String prefix) {
+        this.prefix = prefix;
         this.store = store;
         this.batchKeys = store.isBuiltIn() ? BATCH_KEYS : SUPPLIED_BATCH_KEYS;
         this.batchBytes = (store.isBuiltIn() ? HeapShare.ROW_BATCH : HeapShare.SUPPLIED_ROW_BATCH).bytes();
     }
 
     /** Takes the next key; null at the end. */
-    @Nullable
-    Listed<Object> next() {
+    public @Nullable Listed<Object> next() {
         Listed<Object> next = peek();
         if (next != null) {
             batch.remove();
@@ -83,16 +85,16 @@ final class KeyScan {
         return taken;
     }
 
-    void save(OffsetValues saved) {
+    public void save(OffsetValues saved) {
         if (last != null) {
             int length = Math.min(SAVED_BYTES, last.get().length);
             ByteBuffer start = ByteBuffer.wrap(Arrays.copyOf(last.get(), SAVED_BYTES));
             while (start.position() < length) {
-                saved.put(PART + start.position(), start.getLong());
+                saved.put(prefix + PART + start.position(), start.getLong());
             }
-            saved.put(LENGTH, length);
-            saved.put(ALIKE, alike);
-            saved.put(TAKEN, taken);
+            saved.put(prefix + LENGTH, length);
+            saved.put(prefix + ALIKE, alike);
+            saved.put(prefix + TAKEN, taken);
         }
     }
 
@@ -101,25 +103,25 @@ final class KeyScan {
      *
      * @param repeats whether to take those again that begin like the last, because some were deleted and cannot be counted
      */
-    void restore(OffsetValues saved, boolean repeats) {
-        int length = (int) saved.get(LENGTH);
+    public void restore(OffsetValues saved, boolean repeats) {
+        int length = (int) saved.get(prefix + LENGTH);
         if (length == OffsetValues.NONE) {
             return;
         }
         ByteBuffer bytes = ByteBuffer.allocate(SAVED_BYTES);
         while (bytes.position() < length) {
-            bytes.putLong(saved.get(PART + bytes.position()));
+            bytes.putLong(saved.get(prefix + PART + bytes.position()));
         }
         Bytes start = Bytes.wrap(Arrays.copyOf(bytes.array(), length));
         last = start;
         if (length == SAVED_BYTES && !repeats) {
             batch.addAll(store.keysFrom(start, batchKeys, batchBytes));
-            long passed = saved.get(ALIKE);
+            long passed = saved.get(prefix + ALIKE);
             for (var key = peek(); alike < passed && key != null && startAlike(start, key.position()); key = peek()) {
                 next();
             }
             batch.clear(); // the store may yet get the former rows of a restore
         }
-        taken = saved.get(TAKEN);
+        taken = saved.get(prefix + TAKEN);
     }
 }

@@ -104,7 +104,8 @@ final class StageRun implements AutoCloseable {
     }
 
     private long within(AgeLimits.Limit limit, long rowMs) {
-        long timestamp = limit.accepted(rowMs, stores.task().clock().nowMs());
+        long timestamp = AgeLimits.accepted(
+                rowMs, limit.maxAgeMs(), stores.task().clock().nowMs());
         if (timestamp != rowMs && !hasWarnedOfAge) {
             hasWarnedOfAge = true;
             LOG.warn(

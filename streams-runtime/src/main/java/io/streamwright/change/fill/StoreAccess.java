@@ -7,11 +7,11 @@ import io.streamwright.task.graph.TaskContext;
 import io.streamwright.topology.TableStore;
 import java.util.List;
 
-/** A task's stores as a fill uses them, without their types. Confined to the task's thread. */
+/** A task's stores as a fill or a mend uses them, without their types. Confined to the task's thread. */
 @SuppressWarnings("unchecked") // keys and values go only to the operators of their own table
-record StoreAccess(TaskContext task) {
+public record StoreAccess(TaskContext task) {
 
-    ListedKeys<Object> keys(String store) {
+    public ListedKeys<Object> keys(String store) {
         return (ListedKeys<Object>) task.store(store);
     }
 
@@ -20,7 +20,7 @@ record StoreAccess(TaskContext task) {
                 && stores.stream().anyMatch(store -> keys(store).lists(key));
     }
 
-    TableStore<Object, Object> rows(String store) {
+    public TableStore<Object, Object> rows(String store) {
         return (TableStore<Object, Object>) task.store(store);
     }
 
@@ -32,7 +32,7 @@ record StoreAccess(TaskContext task) {
     }
 
     /** Returns about how many rows a store has; 0 if that is not known. */
-    long estimatedRows(String store) {
+    public long estimatedRows(String store) {
         return keys(store).isBuiltIn() && task.store(store) instanceof KeyValueStore<?, ?> rows
                 ? rows.approximateNumEntries()
                 : 0;

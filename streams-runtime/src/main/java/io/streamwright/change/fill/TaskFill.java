@@ -102,7 +102,7 @@ final class TaskFill implements WorkSource.Exclusive, OffsetKeeper {
         index = next;
         scan = null;
         if (index < stages.size()) {
-            scan = new KeyScan(stores.keys(stages.get(index).keyStore()));
+            scan = new KeyScan(stores.keys(stages.get(index).keyStore()), "fill/");
             estimatedKeys = stores.estimatedRows(stages.get(index).keyStore());
         } else if (!plan.targets().isEmpty()) {
             sentId = Math.max(sentId, plan.fill().id());

@@ -120,7 +120,7 @@ public final class DigestTable {
             } catch (IOException e) {
                 canUseFiles = false;
                 LOG.warn(
-                        "the ids of replays stay on the heap, because {} cannot be written ({}). If the heap runs out, set java.io.tmpdir",
+                        "a large table of hashes stays on the heap, because {} cannot be written ({}). If the heap runs out, set java.io.tmpdir",
                         directory,
                         e.toString());
             }
@@ -130,7 +130,7 @@ public final class DigestTable {
 
     private LongBuffer mapFile(long bytes) throws IOException {
         try (FileChannel file = FileChannel.open(
-                Files.createTempFile(directory, "streamwright-replays", null),
+                Files.createTempFile(directory, "streamwright-hashes", null),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {

@@ -220,7 +220,7 @@ final class TaskSkips implements SkipImpact {
         if (reportedOutputs.addAll(topics)) {
             LOG.warn(
                     "task {} has skipped an update of a table, which no replay gives to topics {}."
-                            + " They lack each skipped update until its row is written again (logged once)",
+                            + " They lack each skipped update until its row is written again. Fix the cause, and run streamwright mend for each (logged once)",
                     task.context().environment().taskId(),
                     topics);
         }

@@ -1,5 +1,7 @@
 package io.streamwright.runtime.request;
 
+import io.streamwright.change.correct.MendFeed;
+import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
@@ -29,6 +31,7 @@ public final class RequestFeed implements ImageFollower.Listener {
     private final LogClient log;
     private final String applicationId;
     private final Set<String> internalTopics;
+    private final MendFeed mends;
     private final StatusBoard board;
     private final Clock clock;
     private final Runnable onChange;
@@ -36,6 +39,8 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     private boolean isFollowing;
     private long announcedUntilMs = Long.MIN_VALUE;
+    private Optional<Entry.Mend> mend = Optional.empty();
+    private long expectsMendUntilMs = Long.MIN_VALUE;
 
     // Volatile: read by the status thread.
     private volatile boolean mayHaveReplays;
@@ -50,6 +55,7 @@ public final class RequestFeed implements ImageFollower.Listener {
             LogClient log,
             String applicationId,
             Set<String> internalTopics,
+            MendFeed mends,
             StatusBoard board,
             Clock clock,
             Runnable onChange,
@@ -57,6 +63,7 @@ public final class RequestFeed implements ImageFollower.Listener {
         this.log = log;
         this.applicationId = applicationId;
         this.internalTopics = internalTopics;
+        this.mends = mends;
         this.board = board;
         this.clock = clock;
         this.onChange = onChange;
@@ -85,6 +92,7 @@ public final class RequestFeed implements ImageFollower.Listener {
         if (isRetired ? !image.lastCut().equals(before.lastCut()) : image.hasDrainRequestSince(before)) {
             drain(isRetired ? image.lastCut() : image.drain());
         }
+        followOutputs(image.deployment());
         if (image.events().lastReplays().isPresent()) {
             mayHaveReplays = true;
         }
@@ -103,6 +111,16 @@ public final class RequestFeed implements ImageFollower.Listener {
             board.role(ApplicationRole.retiredFor(retirement.successor()));
             LOG.warn("{}", retirement.explain(applicationId));
         });
+    }
+
+    private void followOutputs(Deployment recorded) {
+        board.outdatedOutputs(recorded.outputsToMend());
+        if (!recorded.mend().equals(mend)) {
+            mends.follow(recorded.mend());
+            mend = recorded.mend();
+            expectsMendUntilMs = mend.isPresent() ? clock.monotonicMs() + Requests.ANNOUNCEMENT_MS : Long.MIN_VALUE;
+            onChange.run();
+        }
     }
 
     private void pause(Requests.Stage stage) {
@@ -155,6 +173,7 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     @Override
     public boolean expectsEntry(long nowMs) {
-        return nowMs < announcedUntilMs || board.orders().isDrained();
+        return nowMs < Math.max(announcedUntilMs, expectsMendUntilMs)
+                || board.orders().isDrained();
     }
 }

@@ -1,4 +1,4 @@
-/** Internal: how commands ask the running instances to pause or drain, through the deployment topic. */
+/** Internal: how commands ask the running instances to pause, drain or mend an output, through the deployment topic. */
 @NullMarked
 package io.streamwright.runtime.request;
 

@@ -24,6 +24,11 @@ final class HealthChecks {
         return role.counterpart().isPresent() ? " (" + role + ")" : "";
     }
 
+    private static String outputsOf(StatusBoard board) {
+        int count = board.outdatedOutputs().size();
+        return count == 0 ? "" : ", with " + Wording.count(count, "output") + " to mend";
+    }
+
     private static Optional<Health> hang(StatusBoard board) {
         return board.hungWorkers().finding().map(finding -> new Health(false, finding));
     }
@@ -82,6 +87,7 @@ final class HealthChecks {
                         true,
                         "Running " + Wording.count(tasks.size(), "task")
                                 + (board.orders().isDrained() ? " of a drained application" : "") + roleOf(board)
+                                + outputsOf(board)
                                 + ".");
     }
 }

@@ -49,6 +49,8 @@ public final class StatusBoard {
     // Volatile: set by the thread that follows the deployment topic.
     private volatile ApplicationRole role = ApplicationRole.UNKNOWN;
 
+    private volatile Set<String> outdatedOutputs = Set.of();
+
     // Volatile: set by the thread that follows a shadow's original.
     private volatile Optional<String> ofOriginal = Optional.empty();
 
@@ -102,6 +104,15 @@ public final class StatusBoard {
 
     public ApplicationRole role() {
         return role;
+    }
+
+    public void outdatedOutputs(Set<String> names) {
+        outdatedOutputs = names;
+    }
+
+    /** Returns the outputs that wait for a mend. Those of a shadow or a retired application are not its own. */
+    public Set<String> outdatedOutputs() {
+        return role.counterpart().isPresent() ? Set.of() : outdatedOutputs;
     }
 
     /** Notes the sentence for a shadow whose original has switched to another. */

@@ -99,6 +99,7 @@ public final class RecordFaults implements TransactionalState {
     /** The decisions on the running units of work, outermost first. */
     private final List<Skip> skips = new ArrayList<>();
 
+    private boolean isContaining;
     private int runningUnits;
     private boolean skipsWholeRecords;
 
@@ -190,12 +191,36 @@ public final class RecordFaults implements TransactionalState {
         return unwind(new RecordSkippedException(true));
     }
 
+    /**
+     * Runs work that may be left half done, and returns the error that would have reached a handler or failed the task. Errors of the log
+     * and of stores are still thrown.
+     */
+    public Optional<Throwable> contain(Runnable work) {
+        isContaining = true;
+        try {
+            work.run();
+            check();
+            return Optional.empty();
+        } catch (ContainedException contained) {
+            unwinding = null;
+            return Optional.ofNullable(contained.getCause());
+        } finally {
+            isContaining = false;
+        }
+    }
+
     private RuntimeException unwind(RuntimeException signal) {
         unwinding = signal;
         return signal;
     }
 
-    private void requireOffsets(Exception error) {
+    /** Throws if the error must not reach a handler or fail the task. */
+    private void requireHandling(Exception error) {
+        if (unwinding == null
+                && isContaining
+                && Causes.of(error).noneMatch(ProcessorStateException.class::isInstance)) {
+            unwinding = new ContainedException(error);
+        }
         if (unwinding == null && lacksOffsets.getAsBoolean()) {
             unwinding = new RewindException("a record without an offset has failed: " + error);
         }
@@ -559,7 +584,7 @@ public final class RecordFaults implements TransactionalState {
             Exception error,
             Function<List<ProducerRecord<byte[], byte[]>>, R> resume,
             Supplier<@Nullable R> call) {
-        requireOffsets(error);
+        requireHandling(error);
         Interrupts.clearLeftOver(at.taskId());
         Optional<R> repeated = decisions.take(kind, at, error).map(resume);
         return repeated.isPresent() ? repeated.get() : callHandler(kind, at, error, call);
@@ -685,7 +710,7 @@ public final class RecordFaults implements TransactionalState {
      * @param error why the record was dropped
      */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
-        requireOffsets(error);
+        requireHandling(error);
         KafkaException refusal = deadLetterOutput.send(deadLetter, at.timestamp());
         if (refusal != null) {
             decisions.forget();
@@ -733,7 +758,7 @@ public final class RecordFaults implements TransactionalState {
             Exception error,
             Throwable cause,
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
-        requireOffsets(error);
+        requireHandling(error);
         failuresInARow++;
         announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
         var facts = new DeadLetterFacts(at.isDerived(), at.isDerived(), null);

@@ -48,6 +48,17 @@ public final class NodeCalls {
         task.cursor().moveTo(null);
     }
 
+    /** Runs work of a node that changes no store. Returns its failure, which reaches no exception handler. */
+    public Optional<Throwable> attempt(String node, Runnable work) {
+        return faults.contain(() -> {
+            try {
+                work.run();
+            } catch (Exception e) { // also checked ones, which other languages throw undeclared
+                faults.unprocessed(task.faultContext(node(node)), null, e);
+            }
+        });
+    }
+
     /** Returns the processor whose records wait in a store. */
     public Optional<String> holderOf(String store) {
         return nodes.values().stream()
@@ -110,7 +121,7 @@ public final class NodeCalls {
         GraphNode.deliver(record, new GraphNode[] {node(node)}, task.cursor());
     }
 
-    /** Writes a tombstone through a sink without a partitioner. */
+    /** Writes a tombstone through a sink. */
     public void delete(String sink, Record<@Nullable Object, @Nullable Object> tombstone) {
 
         task.cursor().record(tombstone);

@@ -121,8 +121,13 @@ final class SinkStep extends GraphNode {
         receive(tombstone);
         Destination to = fixed != null ? fixed : Objects.requireNonNull(destinationOf(tombstone));
         byte[] key = serialize(keys, to.name, tombstone, tombstone.key());
-        if (key != DROPPED) {
+        if (key == DROPPED) {
+            return;
+        }
+        if (partitioner == null) {
             send(to, null, key, null, tombstone);
+        } else {
+            sendPartitioned(partitioner, to, key, null, tombstone);
         }
     }
 

@@ -257,7 +257,7 @@ public final class TableWrites {
         if (!topics.isEmpty() || !stores.isEmpty()) {
             LOG.warn(
                     "task={} a processor writes to store {}, which has no cache, so topics {} and stores {} miss those writes. If they"
-                            + " should follow the table, enable its cache, or send the changes through its input",
+                            + " should follow the table, enable its cache, or send the changes through its input. Then run streamwright mend for each topic",
                     task.environment().taskId(),
                     write.store,
                     topics,

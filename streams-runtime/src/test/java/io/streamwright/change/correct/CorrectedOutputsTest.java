@@ -29,6 +29,9 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
+import io.streamwright.mend.SimulatedMend;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -37,6 +40,7 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
 import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
@@ -205,7 +209,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         restore(backupWithoutSecondOrder(mapped));
         run(mapped);
 
-        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "stream operators");
+        assertAsksForMend();
     }
 
     @ParameterizedTest
@@ -216,13 +220,12 @@ final class CorrectedOutputsTest extends OutputsFixture {
         log.tellsOperations = tellsOperations;
         app.wrapTools(log::around);
 
-        restore(backup);
+        List<String> lines = app.savepoints().restore(backup, OVERWRITE);
         run(ORDERS);
 
-        assertThat(warnings)
-                .singleElement()
-                .asString()
-                .contains("output out is not corrected", StaleKey.topicOf("app"));
+        assertThat(lines)
+                .contains("WARNING: " + MEND)
+                .anyMatch(line -> line.contains("cannot be noted") && line.contains(StaleKey.topicOf("app")));
     }
 
     @Test
@@ -274,7 +277,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         warnings.addAll(Warnings.of(CorrectionFeed.class, () -> run(version.apply("q", newMark))));
 
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
         assertThat(app.read("out")).extracting(TestRecord::key).isSubsetOf("p1", "q1");
     }
 
@@ -304,9 +307,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
                         (topic, key) -> key.getBytes(StandardCharsets.UTF_8),
                         Serdes.String().deserializer())));
 
-        assertThat(warnings)
-                .isNotEmpty()
-                .allMatch(line -> line.matches(".*output out is not corrected.*another key serde.*"));
+        assertAsksForMend();
     }
 
     @Test
@@ -330,7 +331,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         restore(backup);
 
-        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "other keys");
+        assertAsksForMend();
     }
 
     @ParameterizedTest
@@ -353,7 +354,8 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run(ORDERS);
 
         assertThat(table()).hasToString("{a=3, b=3, c=3, d=3}");
-        assertThat(warnings).hasSize(isReset ? 1 : 0).allMatch(line -> line.contains("one key in several partitions"));
+        assertThat(warnings.isEmpty()).isEqualTo(!isReset);
+        assertThat(warnings).allMatch(line -> line.endsWith(MEND));
     }
 
     /** The mark ends each key, as a schema id begins it. "" stands for Kafka's serde, and "?" for another one without a mark. */
@@ -443,22 +445,62 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run(events.apply("second"));
 
         assertThat(table()).hasToString("{o1=1}");
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void newFilterWithoutAStore_warnsAndTheRemedyWorks(boolean hadOutput) {
+        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
         run(hadOutput ? ORDERS : (orders, others) -> {}, "a=1", "b=0");
+        run(positive, "b=");
+        assertAsksForMend();
 
-        run((orders, others) -> to(orders.filter((order, product) -> product > 0)), "b=");
-        assertThat(warnings)
-                .isNotEmpty()
-                .allMatch(line -> line.contains("output out is not " + (hadOutput ? "corrected" : "filled")));
+        deploy(build(positive));
+        SimulatedMend.run(app, "out");
 
-        warnings.clear();
-        run((orders, others) -> to(orders.filter((order, product) -> product > 0, Materialized.as("positive"))));
-        assertExactly("{a=1}");
+        assertThat(table()).hasToString("{a=1}");
+    }
+
+    @Test
+    void filterLetTooMuchThroughSinceTheBackup_restoreRetractsThatRow() {
+        Function<Long, View> above =
+                limit -> (orders, others) -> to(orders.filter((order, product) -> product > limit));
+        run(above.apply(0L), "ann=1");
+        Savepoint backup = save();
+        run(above.apply(-1L), "bob=0");
+
+        restore(backup);
+        run(above.apply(0L));
+
+        assertExactly("{ann=1}");
+    }
+
+    @Test
+    void storeOfAProcessorDiffersFromTheBackup_restorePromisesNoCorrection() {
+        var builder = new StreamsBuilder();
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("sums"), Serdes.String(), Serdes.Long()));
+        builder.<String, Long>stream("orders")
+                .process(
+                        () -> new ContextualProcessor<String, Long, String, Long>() {
+                            @Override
+                            public void process(Record<String, Long> order) {
+                                context()
+                                        .<KeyValueStore<String, Long>>getStateStore("sums")
+                                        .put(order.key(), order.value());
+                                context().forward(order);
+                            }
+                        },
+                        "sums")
+                .to("out");
+        write("orders", "ann=1");
+        run(builder.build());
+        Savepoint backup = save();
+        write("orders", "ANN=10");
+        run(builder.build());
+
+        assertThat(app.savepoints().restore(backup, OVERWRITE)).noneMatch(line -> line.contains("correct"));
     }
 
     @Test
@@ -478,7 +520,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run(counts);
 
         assertThat(table()).hasToString("{a=1}");
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
     @Test
@@ -527,7 +569,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         run(changed);
 
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).isNotEmpty();
     }
 
     @Test
@@ -548,7 +590,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         run((orders, others) -> to(orders.join(others, (order, other) -> 1L)));
 
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
     @Test
@@ -581,7 +623,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         run(joinedWithEvents("renamed", "second"));
 
-        assertExactly("{o1=1}");
+        assertThat(table()).hasToString("{o1=1}");
     }
 
     /** Leaves the key o2 of a restore owed to "copy", but not to "out", whose join has a store that starts empty. */
@@ -600,7 +642,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         app.interruptWhen(() -> !owed.get().isEmpty());
         app.stop(true);
         assertThat(owed.get()).containsExactly("copy");
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
         warnings.clear();
     }
 
@@ -635,7 +677,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         run(joined);
 
-        assertThat(warnings).anyMatch(line -> line.matches(".*output out is not corrected.* already has records.*"));
+        assertAsksForMend();
     }
 
     @Test
@@ -656,7 +698,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
 
         run(positive);
-        assertThat(warnings).anyMatch(line -> line.contains("if this deployment has changed the operators [filter]"));
+        assertAsksForMend();
 
         warnings.clear();
         run(positive);
@@ -686,7 +728,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run(ORDERS);
 
         assertThat(table()).hasToString("{o1=1, o2=7}");
-        assertThat(warnings).anyMatch(line -> line.contains("output out is not corrected"));
+        assertThat(warnings).anyMatch(line -> line.matches(".*output out is not corrected.* lists it as shared.*"));
     }
 
     @Test

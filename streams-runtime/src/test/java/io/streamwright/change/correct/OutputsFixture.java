@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two instances that run views of two tables, and a consumer of their output. An order's value is its product. */
 public abstract class OutputsFixture {
     protected static final RestoreOptions OVERWRITE = RestoreOptions.defaults().overwriting();
+    protected static final String MEND =
+            "output out may differ from its table. To make it equal, run: streamwright mend out";
     protected static final View ORDERS = (orders, others) -> to(orders);
     protected static final View MAPPED = (orders, others) -> to(orders.mapValues(product -> product));
 
@@ -78,7 +80,7 @@ public abstract class OutputsFixture {
 
     protected void note(List<String> lines) {
         lines.stream()
-                .filter(line -> line.matches(".*output \\S+ (is not|keeps) .*"))
+                .filter(line -> line.matches(".*output \\S+ (is not|may differ) .*"))
                 .forEach(warnings::add);
     }
 
@@ -128,6 +130,11 @@ public abstract class OutputsFixture {
     protected void assertExactly(String rows) {
         assertThat(table()).hasToString(rows);
         assertThat(warnings).isEmpty();
+    }
+
+    /** Expects the warning that asks for a mend, and no other. */
+    protected void assertAsksForMend() {
+        assertThat(warnings).isNotEmpty().allMatch(line -> line.endsWith(MEND));
     }
 
     protected Map<String, Long> table() {

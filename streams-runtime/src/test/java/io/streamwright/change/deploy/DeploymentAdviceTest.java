@@ -15,6 +15,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.mend.OutputMend;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.AppHarness;
@@ -32,7 +33,6 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -219,20 +219,25 @@ final class DeploymentAdviceTest extends VersionsFixture {
 
     @Test
     void sumOfAStreamGetsASecondOutput_filterWithANewStoreSendsItAllRows() {
-        Function<UnaryOperator<KTable<String, String>>, Consumer<StreamsBuilder>> version = step -> builder -> {
+        Consumer<StreamsBuilder> version = builder -> {
             KTable<String, String> sums =
                     events(builder, false).groupByKey().reduce(String::concat, Materialized.as("sums"));
             sums.toStream().to("a");
-            step.apply(sums).toStream().to("b");
+            sums.toStream().to("b");
         };
         harness.write("events", "ann", "3", "bob", "4");
         run(sum(false, "sums"));
 
-        assertThat(warningsOf(version.apply(sums -> sums)))
-                .contains("output b is not filled", "pass its table through a filter with a new store")
-                .doesNotContain("new name");
+        assertThat(warningsOf(version)).contains("run: streamwright mend b").doesNotContain("new name");
         harness.write("events", "ann", "0");
-        run(version.apply(sums -> sums.filter((key, sum) -> true, Materialized.as("all"))));
+        var builder = new StreamsBuilder();
+        version.accept(builder);
+        try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.start();
+            OutputMend.of(harness.settings())
+                    .accepting(OutputMend.OTHER_PRODUCERS)
+                    .mend("b", AppHarness.LONG);
+        }
 
         assertThat(List.of(table("a"), table("b"))).containsOnly("{ann=30, bob=4}");
     }

@@ -261,7 +261,7 @@ final class DeploymentCheckTest {
                         .verify()
                         .warnings())
                 .hasSize(3)
-                .anyMatch(warning -> warning.contains("is not corrected"))
+                .anyMatch(warning -> warning.contains("may differ from its table"))
                 .last()
                 .asString()
                 .contains(

@@ -616,7 +616,7 @@ final class CompactedInputTest {
         topology = sumOfTable("none");
         run();
 
-        assertThat(resetNotes()).anyMatch(line -> line.startsWith("output rows is not corrected"));
+        assertThat(resetNotes()).anyMatch(line -> line.startsWith("output rows may differ"));
     }
 
     @Test

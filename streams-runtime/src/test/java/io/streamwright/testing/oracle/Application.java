@@ -85,6 +85,9 @@ interface Application extends AutoCloseable {
     /** Adds a shadow that is not started, and that will begin with the present state or without any. */
     Successor addShadow(String id, boolean fromSavepoint);
 
+    /** Mends the outputs that wait for it, while input arrives. */
+    default void mendUnderLoad(Step step) {}
+
     // ---- results
 
     /** Takes a warning, a line of a command's report, or an accepted question. */

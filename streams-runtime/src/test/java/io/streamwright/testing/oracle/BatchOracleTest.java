@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,13 +37,19 @@ final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
 
     /** The features of lifetimes with which the seeds below have found their errors. Later ones would give them other versions. */
-    private static final String EARLIER_LIFETIME = ",LIFETIME,-TO_TABLES,-INSERTED_STEPS,-COUNT_READERS";
+    private static final String EARLIER_LIFETIME =
+            ",LIFETIME,-TO_TABLES,-INSERTED_STEPS,-COUNT_READERS,-CHANGED_FILTERS,-EARLY_MENDS";
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
     private static final Tally TALLY = new Tally();
     private static final List<Long> FAILED_SEEDS = new ArrayList<>();
+
+    static {
+        // JUnit calls nothing at the end for the copy of this class that runs the odd seeds.
+        Runtime.getRuntime().addShutdownHook(new Thread(BatchOracleTest::report));
+    }
 
     @Test
     void firstSeed_endsWithTheBatchResults(@TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -161,8 +166,7 @@ final class BatchOracleTest {
         assertThat(missing).isEmpty();
     }
 
-    @AfterAll
-    static void report() {
+    private static void report() {
         if (!TALLY.isEmpty()) {
             System.out.println(TALLY);
         }

@@ -183,7 +183,11 @@ final class EventJudge {
         output.all().forEach(record -> latest.put(SimulatedApp.decode(record).key(), record));
         latest.forEach((key, last) -> {
             Long value = SimulatedApp.decode(last).value();
-            if (generated.isRow(key) && !Objects.equals(value, rows.get(key)) && !notices.excuses(Draft.OUTPUT, last)) {
+            if (!generated.isRow(key) || Objects.equals(value, rows.get(key))) {
+                return;
+            }
+            tally.endsWrong("a topic that several branches write");
+            if (!notices.excuses(Draft.OUTPUT, last)) {
                 throw new Violation(
                         Judge.OUTPUTS,
                         "it has " + key + "=" + value + " at offset " + last.offset() + ", not " + rows.get(key));

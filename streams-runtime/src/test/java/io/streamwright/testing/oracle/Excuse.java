@@ -15,6 +15,7 @@ enum Excuse {
     COVERED_QUESTION("^WARNING: accepted: output (\\S+) may keep outdated rows"),
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
     OUTPUT_NOT_FILLED("output (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
+
     /** It has no end, since it is about the later writes too. */
     UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
     STORE_NOT_FILLED("store (\\S+) is not filled"),

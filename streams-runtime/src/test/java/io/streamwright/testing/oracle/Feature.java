@@ -127,6 +127,10 @@ enum Feature {
     FIXED_SELECTORS(2),
     /** A filter is put between a table and its existing output. */
     OUTPUT_FILTERS(6),
+    /** Such a filter gets another predicate, which the engine cannot see. */
+    CHANGED_FILTERS(4),
+    /** Outputs are mended soon after their warning, while input arrives and faults strike. */
+    EARLY_MENDS(3),
     /** See {@link Lookups}. */
     LOOKUPS(3),
     /** {@link #CLEANING} also removes records that the application has not read. */

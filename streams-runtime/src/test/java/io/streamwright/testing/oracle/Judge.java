@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Sets;
 import io.streamwright.TopologyDescription;
 import io.streamwright.log.LogRecord;
+import io.streamwright.mend.MendResult;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
 import io.streamwright.testing.oracle.Batch.RowKey;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -25,9 +27,11 @@ import org.apache.kafka.common.utils.Bytes;
  * Reads each output of a {@link TableApplication} from its beginning, as a consumer does, and compares it with the batch computation.
  *
  * <p><b>Rule:</b> a difference needs an {@link Excuse} that this run gave. {@link StoreNotices} and {@link OutputNotices} say how far it reaches.
+ * An output that {@link Mends} serves has none of its own, and must equal its table even where that table is excused.
  */
 final class Judge {
     static final String STORES = "each table equals the batch computation from its sources";
+    static final String FOLLOWS = "an output that a mend serves has the rows of its table, whatever those are";
     static final String OUTPUTS = "a consumer of a table's output ends with the rows of the batch computation";
 
     private final SimulatedApp app;
@@ -37,6 +41,11 @@ final class Judge {
     private final OutputNotices outputs;
     private final StoreNotices stores;
     private final Set<String> deletedTopics = new HashSet<>();
+
+    private final Set<String> resent = new HashSet<>();
+
+    /** By the output of a windowed table, the offset below which a mend has kept the keys that the table lacks. */
+    private final Map<String, Long> keptBelow = new HashMap<>();
 
     private Version version = Version.EMPTY;
 
@@ -93,7 +102,22 @@ final class Judge {
     }
 
     boolean wasWarnedOf(String topic) {
+        return outputs.names(topic) || resent.contains(topic);
+    }
+
+    boolean hasNotice(String topic) {
         return outputs.names(topic);
+    }
+
+    /** Notes that a new store may send an output all rows, because it is outdated. */
+    void mayBeResent(String topic) {
+        resent.add(topic);
+    }
+
+    void mended(String topic, MendResult result) {
+        outputs.forget(topic);
+        resent.remove(topic);
+        keptBelow.put(topic, result.keptWindows() > 0 ? outputs.endOf(topic) : 0);
     }
 
     boolean wasWarnedOf(View view) {
@@ -117,6 +141,28 @@ final class Judge {
                 .filter(view -> view.isStored() && !view.inputs().isEmpty())
                 .forEach(view -> compareStore(view, tables.get(view.name())));
         complete.forEach(view -> compareOutput(view, tables.get(view.name())));
+        complete.stream().filter(view -> Mends.isServed(version, view)).forEach(this::compareOutputWithStores);
+    }
+
+    /** Returns whether the output of a table equals the batch computation. */
+    boolean isRight(View view) {
+        return differences(view, compute().get(view.name())).isEmpty();
+    }
+
+    /** Counts the outputs that are wrong at the end of a run, which {@link #compare} has excused. */
+    void tallyWrongOutputs() {
+        Map<String, Map<RowKey, Long>> tables = compute();
+        for (View view : version.views()) {
+            for (Difference wrong : differences(view, tables.get(view.name()))) {
+                if (isKeptWindow(view, wrong)) {
+                    tally.endsWrong("windows that a mend keeps");
+                } else if (outputs.excuses(view.output(), wrong.last)) {
+                    tally.endsWrong(view.mapsItsOutput() ? "a new key before the output" : "a table without a store");
+                } else {
+                    tally.endsWrong("a wrong store");
+                }
+            }
+        }
     }
 
     void compareLookups(Lookups lookups, View view) {
@@ -156,26 +202,77 @@ final class Judge {
     }
 
     private void compareOutput(View view, Map<RowKey, Long> rows) {
+        for (Difference wrong : differences(view, rows)) {
+            if (!isKeptWindow(view, wrong)
+                    && (Mends.isServed(version, view) || !outputs.excuses(view.output(), wrong.last))) {
+                requireExcuse(view, OUTPUTS, "the output of " + view + wrong);
+            }
+        }
+    }
+
+    /** The manual says that a mend deletes no window. */
+    private boolean isKeptWindow(View view, Difference wrong) {
+        return version.isWindowed(view)
+                && wrong.expected == null
+                && wrong.last.offset() < keptBelow.getOrDefault(view.output(), 0L);
+    }
+
+    private void compareOutputWithStores(View view) {
+        storedRows(view)
+                .flatMap(rows -> differences(view, rows).stream().findFirst())
+                .ifPresent(wrong -> {
+                    throw new Violation(FOLLOWS, "the output of " + view + wrong);
+                });
+    }
+
+    /** Returns the rows that the changelogs give a table; empty if it has windows, or a store of its rows has no changelog of a known name. */
+    private Optional<Map<RowKey, Long>> storedRows(View view) {
+        String changelog = app.id() + "-" + view.store() + "-changelog";
+        if (version.isWindowed(view)) {
+            return Optional.empty();
+        }
+        if (view.isStored()
+                && view.operator() != Operator.VERSIONED_SOURCE
+                && app.cluster().topics().names().contains(changelog)) {
+            Map<RowKey, Long> rows = new HashMap<>();
+            app.committedRecords(changelog)
+                    .forEach(record -> rows.compute(
+                            new RowKey(new String(Registry.withoutId(record.key()), UTF_8)),
+                            (key, former) -> valueOf(record)));
+            rows.values().removeIf(value -> view.operator() == Operator.COUNT && value == 0);
+            return Optional.of(rows);
+        }
+        if (view.isStored() || !(view.operator().transforms() || view.operator() == Operator.JOIN)) {
+            return Optional.empty();
+        }
+        Map<String, Map<RowKey, Long>> inputs = new HashMap<>();
+        version.inputsOf(view).forEach(input -> storedRows(input).ifPresent(rows -> inputs.put(input.name(), rows)));
+        return inputs.keySet().containsAll(view.inputs()) ? Optional.of(view.compute(inputs)) : Optional.empty();
+    }
+
+    private List<Difference> differences(View view, Map<RowKey, Long> rows) {
         Map<String, Long> expected = new TreeMap<>();
-        rows.forEach((key, value) -> expected.put(key.toString(), value));
-        expected.entrySet()
-                .removeIf(row ->
-                        version.filtered().contains(view.name()) && !UserCode.accepts(row.getKey(), row.getValue()));
+        rows.forEach(
+                (key, value) -> expected.put(key.toString(), version.shows(view, key.name(), value) ? value : null));
         Map<String, LogRecord> latest = new TreeMap<>();
         app.committedRecords(view.output()).forEach(record -> latest.put(new String(record.key(), UTF_8), record));
-        for (String key : Sets.union(expected.keySet(), latest.keySet())) {
-            LogRecord last = latest.get(key);
-            Long value = last == null ? null : valueOf(last);
-            long offset = last == null ? -1 : last.offset();
-            if (!Workload.isTick(key)
-                    && !Objects.equals(value, expected.get(key))
-                    && !outputs.excuses(view.output(), last)) {
-                requireExcuse(
-                        view,
-                        OUTPUTS,
-                        "the output of " + view + " has " + key + "=" + value + " at offset " + offset + ", not "
-                                + expected.get(key));
-            }
+        return Sets.union(expected.keySet(), latest.keySet()).stream()
+                .filter(key -> !Workload.isTick(key))
+                .map(key -> new Difference(key, latest.get(key), expected.get(key)))
+                .filter(candidate -> !Objects.equals(candidate.value(), candidate.expected))
+                .toList();
+    }
+
+    /** A key of an output, with its last record or null, and the value that it should have or null. */
+    private record Difference(String key, LogRecord last, Long expected) {
+        Long value() {
+            return last == null ? null : valueOf(last);
+        }
+
+        @Override
+        public String toString() {
+            return " has " + key + "=" + value() + " at offset " + (last == null ? -1 : last.offset()) + ", not "
+                    + expected;
         }
     }
 

@@ -104,6 +104,9 @@ final class Lifetime implements AutoCloseable {
         if (take(action, step)) {
             tally.took(action);
         }
+        if (choices.has(Feature.EARLY_MENDS) && application.isRunning() && choices.takes(step + "-mend")) {
+            application.mendUnderLoad(step);
+        }
     }
 
     private void endWithASwitch(Step step) {

@@ -30,6 +30,11 @@ final class OutputNotices {
         }
     }
 
+    /** Ends all notices of an output. */
+    void forget(String topic) {
+        notices.removeIf(notice -> notice.topic.equals(topic));
+    }
+
     long endOf(String topic) {
         return app.cluster().partition(new TopicPartition(topic, 0)).endOffset();
     }

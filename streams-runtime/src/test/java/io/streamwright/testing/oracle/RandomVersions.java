@@ -56,6 +56,11 @@ final class RandomVersions {
             String name = "first" + index;
             version = choices.takes(name) ? add(version, name, choices.dice(name)) : version;
         }
+        for (View view : version.views()) {
+            boolean isFiltered = choices.has(Feature.CHANGED_FILTERS)
+                    && choices.dice("filter of " + view.name()).oneIn(2);
+            version = isFiltered ? version.withOutputFilter(view) : version;
+        }
         return version;
     }
 
@@ -82,6 +87,9 @@ final class RandomVersions {
         Dice dice = choices.dice(step);
         View view = dice.pickRecent(version.views(), View::name);
         int kind = dice.between(0, 15);
+        if (choices.has(Feature.CHANGED_FILTERS) && !version.filtered().isEmpty() && dice.oneIn(3)) {
+            return version.withOtherFilter(dice.pick(List.copyOf(version.filtered())));
+        }
         if (choices.has(Feature.INSERTED_STEPS) && dice.oneIn(3)) {
             return version.withPeekToggled(dice.pickByName(version.views(), View::name));
         }

@@ -299,7 +299,9 @@ final class Switches implements AutoCloseable {
             return false;
         }
         for (String line : attempts.told()) {
-            if (isUnchanged() && !Excuse.OUTPUT_NOT_CORRECTED.subjectsOf(line).isEmpty()) {
+            if (isUnchanged()
+                    && (!Excuse.OUTPUT_NOT_CORRECTED.subjectsOf(line).isEmpty()
+                            || line.contains("differs from the shadow's copy"))) {
                 throw new Violation(NO_NEEDLESS_QUESTION, line);
             }
         }

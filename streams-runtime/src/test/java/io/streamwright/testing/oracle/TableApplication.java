@@ -1,6 +1,7 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.TopologyDescription;
@@ -20,9 +21,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,6 +43,7 @@ final class TableApplication implements Application {
     private static final String WORK_ENDS = "fills and corrections end";
     private static final long MAX_PENDING_MS = 60_000;
     private static final long SLOW_ROW_MS = 60;
+    private static final int MAX_CHANGES_IN_MENDS = 8;
     /** Outlasts the pause between two checks for lost input. */
     private static final long INPUT_CHECK_MS = 12_000;
 
@@ -53,6 +57,8 @@ final class TableApplication implements Application {
     final ViewAudit views;
 
     private final Choices choices;
+    private final Mends mends;
+    private final PromisedCorrections promises;
     private final Registry registry;
     private final SnapshotFaults snapshots;
     private final Properties settings;
@@ -87,6 +93,8 @@ final class TableApplication implements Application {
         views = new ViewAudit(app);
         lookups = new Lookups(choices, app, bases);
         judge = new Judge(app, bases, bugs, tally);
+        mends = new Mends(choices, app, judge, bugs, tally);
+        promises = new PromisedCorrections(choices, app);
         app.createTopic(RandomTopology.UNRELATED, 1);
         if (choices.has(Feature.SKIPS)) {
             app.createTopic(FailingRecords.TOPIC, 1);
@@ -291,6 +299,7 @@ final class TableApplication implements Application {
         }
         stores.forgetTasks();
         Topology topology = topologyOf(next);
+        promises.deploying(lastVersion(), next);
         app.deploy(topology);
         empty.forEach(bases::started);
         runs(next, topology.describe());
@@ -311,9 +320,14 @@ final class TableApplication implements Application {
     private void runs(Version next, TopologyDescription description) {
         views.deployed(next, description);
         judge.deployed(next, description);
+        mends.deployed(next);
         lineage.add(next);
         code = next;
         isRunning = true;
+    }
+
+    private Optional<Version> lastVersion() {
+        return Streams.findLast(lineage.stream());
     }
 
     private Topology topologyOf(Version version) {
@@ -340,6 +354,7 @@ final class TableApplication implements Application {
             disturbances.cancel();
             app.stop(crashes);
             isRunning = false;
+            promises.stopped(code);
         }
     }
 
@@ -421,6 +436,8 @@ final class TableApplication implements Application {
     @Override
     public void hear(String message) {
         judge.hear(message);
+        mends.hear(message);
+        promises.hear(message);
     }
 
     @Override
@@ -434,23 +451,26 @@ final class TableApplication implements Application {
         Runnable rows = bases.backUp();
         Runnable notices = judge.backUp();
         Runnable replays = bugs.backUp();
+        Runnable promised = promises.backUp(lastVersion());
         return () -> {
             notices.run();
             lineage = new ArrayList<>(saved);
             rows.run();
             replays.run();
+            promised.run();
         };
     }
 
     /** Runs until nothing more happens, and judges the results unless dead letters wait. */
     void settle() {
         startIfStopped();
-        app.runUntilQuiet(choices.has(Feature.LOST_INPUT) && !bases.isWhole() ? INPUT_CHECK_MS : QUIET_MS);
-        if (hasPendingWork() || hasLag()) {
-            app.awaitReplays();
-            long endMs = app.elapsedMs() + MAX_PENDING_MS;
-            app.interruptWhen(() -> !(hasPendingWork() || hasLag()) || app.elapsedMs() > endMs);
-            app.runUntilQuiet(QUIET_MS);
+        awaitWork();
+        promises.check();
+        if (!bugs.needReplay() && !hasPendingWork()) {
+            for (View view : mends.due(code)) {
+                promises.mending(view.output());
+                views.excluding(view.output(), () -> mends.mendSettled(code, view));
+            }
         }
         note("settled");
         if (!bugs.needReplay()) {
@@ -458,6 +478,33 @@ final class TableApplication implements Application {
         }
         if (hasPendingWork()) {
             throw new Violation(WORK_ENDS, "the settled application still has a fill or a correction");
+        }
+    }
+
+    private void awaitWork() {
+        app.runUntilQuiet(choices.has(Feature.LOST_INPUT) && !bases.isWhole() ? INPUT_CHECK_MS : QUIET_MS);
+        if (hasPendingWork() || hasLag()) {
+            app.awaitReplays();
+            long endMs = app.elapsedMs() + MAX_PENDING_MS;
+            app.interruptWhen(() -> !(hasPendingWork() || hasLag()) || app.elapsedMs() > endMs);
+            app.runUntilQuiet(QUIET_MS);
+        }
+    }
+
+    @Override
+    public void mendUnderLoad(Step step) {
+        var changes = new AtomicInteger();
+        Dice dice = choices.dice(step + "-mend");
+        for (View view : mends.due(code)) {
+            if (changes.get() == 0) {
+                disturbances.scheduleSome(step + "-mend", 5_000);
+            }
+            promises.mending(view.output());
+            mends.mend(code, view, () -> {
+                if (changes.get() < MAX_CHANGES_IN_MENDS && (changes.get() == 0 || dice.oneIn(4))) {
+                    changeInput(step + "-mend-" + changes.getAndIncrement());
+                }
+            });
         }
     }
 
@@ -519,6 +566,7 @@ final class TableApplication implements Application {
             }
         }
         judge.compare(any -> true);
+        judge.tallyWrongOutputs();
         stores.checkEnd();
         bystanders.checkEnd();
     }
@@ -650,6 +698,7 @@ final class TableApplication implements Application {
             stores.forgetTasks();
             lineage = new ArrayList<>(inherited);
             lineage.addAll(own);
+            mends.switched(own);
             runs(version(), topologyOf(version()).describe());
             deployed.add(code);
         }

@@ -1,7 +1,9 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -21,6 +23,12 @@ final class Tally {
     private final SetMultimap<List<Action>, Long> pairs = HashMultimap.create();
 
     private final Set<Action> earlier = EnumSet.noneOf(Action.class);
+
+    /** By cause, the seeds in which a consumer ends with other rows than the batch computation. */
+    private final SetMultimap<String, Long> wrongAtEnd = TreeMultimap.create();
+
+    /** By whether its output differed from the batch computation, the seed of each warning that asked for a mend. */
+    private final ListMultimap<Boolean, Long> warnings = ArrayListMultimap.create();
 
     private long seed;
     private int seeds;
@@ -49,6 +57,14 @@ final class Tally {
         excused.put(reason, seed);
     }
 
+    void endsWrong(String cause) {
+        wrongAtEnd.put(cause, seed);
+    }
+
+    void warned(boolean isNeeded) {
+        warnings.put(isNeeded, seed);
+    }
+
     boolean isEmpty() {
         return seeds == 0;
     }
@@ -68,6 +84,12 @@ final class Tally {
         var text = new StringBuilder(seeds + " lifetimes, "
                 + Set.copyOf(excused.values()).size() + " excused: "
                 + Maps.transformValues(excused.asMap(), Collection::size)
+                + "\n" + Set.copyOf(wrongAtEnd.values()).size() + " end with a wrong output: "
+                + Maps.transformValues(wrongAtEnd.asMap(), Collection::size)
+                + "\n" + warnings.get(false).size() + " of " + warnings.size()
+                + " warnings that asked for a mend were needless, as were all in "
+                + Sets.difference(Set.copyOf(warnings.get(false)), Set.copyOf(warnings.get(true)))
+                        .size() + " of " + Set.copyOf(warnings.values()).size() + " seeds"
                 + "\nseeds in which the row's action came before the column's:\n" + cell(""));
         Stream.of(Action.values()).forEach(second -> text.append(cell(second)));
         for (Action first : Action.values()) {

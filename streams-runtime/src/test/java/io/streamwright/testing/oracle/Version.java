@@ -17,22 +17,35 @@ import java.util.stream.Stream;
  * @param views the tables, each after its inputs
  * @param filtered the names of those that have a filter before their output
  * @param peeked the names of those that have a {@code peek} before them
+ * @param tightened the names of those whose filter before the output has another predicate
  */
-record Version(List<View> views, Set<String> filtered, Set<String> peeked) {
-    static final Version EMPTY = new Version(List.of(), Set.of(), Set.of());
+record Version(List<View> views, Set<String> filtered, Set<String> peeked, Set<String> tightened) {
+    static final Version EMPTY = new Version(List.of(), Set.of(), Set.of(), Set.of());
 
     Version {
         views = List.copyOf(views);
         filtered = ImmutableSortedSet.copyOf(filtered);
         peeked = ImmutableSortedSet.copyOf(peeked);
+        tightened = ImmutableSortedSet.copyOf(tightened);
     }
 
     Version withOutputFilter(View view) {
-        return new Version(views, Sets.union(filtered, Set.of(view.name())), peeked);
+        return new Version(views, Sets.union(filtered, Set.of(view.name())), peeked, tightened);
+    }
+
+    Version withOtherFilter(String name) {
+        return new Version(views, filtered, peeked, Sets.symmetricDifference(tightened, Set.of(name)));
+    }
+
+    /** Returns whether a row of a table reaches its output. */
+    boolean shows(View view, String key, long value) {
+        return !filtered.contains(view.name())
+                || (UserCode.accepts(key, value)
+                        && (!tightened.contains(view.name()) || Workload.isTick(key) || value % 2 == 0));
     }
 
     Version withPeekToggled(View view) {
-        return new Version(views, filtered, Sets.symmetricDifference(peeked, Set.of(view.name())));
+        return new Version(views, filtered, Sets.symmetricDifference(peeked, Set.of(view.name())), tightened);
     }
 
     Optional<View> find(String name) {
@@ -61,7 +74,7 @@ record Version(List<View> views, Set<String> filtered, Set<String> peeked) {
     Version with(View view) {
         List<View> changed = new ArrayList<>(views);
         find(view.name()).ifPresentOrElse(old -> changed.set(views.indexOf(old), view), () -> changed.add(view));
-        return new Version(changed, filtered, peeked);
+        return new Version(changed, filtered, peeked, tightened);
     }
 
     /** Moves the last table directly behind its inputs, which renumbers the generated names of the tables that it passes. */
@@ -69,19 +82,20 @@ record Version(List<View> views, Set<String> filtered, Set<String> peeked) {
         List<View> changed = new ArrayList<>(views);
         View last = changed.remove(views.size() - 1);
         changed.add(inputsOf(last).mapToInt(views::indexOf).max().orElse(-1) + 1, last);
-        return new Version(changed, filtered, peeked);
+        return new Version(changed, filtered, peeked, tightened);
     }
 
     /** Removes a table and those behind it. */
     Version without(View removed) {
         return new Version(
-                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList(), filtered, peeked);
+                views.stream().filter(view -> !dependsOn(view, removed::equals)).toList(), filtered, peeked, tightened);
     }
 
     @Override
     public String toString() {
         return views.stream()
                 .map(view -> "\n    " + view + (filtered.contains(view.name()) ? ", output filtered" : "")
+                        + (tightened.contains(view.name()) ? " tightly" : "")
                         + (peeked.contains(view.name()) ? ", after a peek" : ""))
                 .collect(Collectors.joining());
     }

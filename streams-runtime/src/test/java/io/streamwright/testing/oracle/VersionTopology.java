@@ -76,7 +76,7 @@ final class VersionTopology {
     static Topology of(
             Version version, Choices choices, BaseTables bases, Bugs bugs, Runnable eachRow, Properties settings) {
         var topology = new VersionTopology(version, choices, bases, bugs, eachRow);
-        version.views().forEach(view -> topology.add(view, version.filtered().contains(view.name())));
+        version.views().forEach(view -> topology.add(view, version));
         for (View view : Lookups.tablesOf(version, choices)) {
             Lookups.addTo(topology.builder, view, topology.tables.get(view.name()));
         }
@@ -101,11 +101,11 @@ final class VersionTopology {
     }
 
     @SuppressWarnings("unchecked") // keys are only read, by keyOf
-    private void add(View view, boolean filtersOutput) {
+    private void add(View view, Version version) {
         var table = (KTable<Object, Long>) define(view);
         tables.put(view.name(), table);
-        KTable<Object, Long> shown = filtersOutput
-                ? table.filter((key, value) -> UserCode.accepts(keyOf(key).name(), value))
+        KTable<Object, Long> shown = version.filtered().contains(view.name())
+                ? table.filter((key, value) -> version.shows(view, keyOf(key).name(), value))
                 : table;
         if (view.mapsItsOutput()) {
             shown.toStream((key, value) -> keyOf(key).toString())

@@ -84,6 +84,14 @@ final class ViewAudit {
         notedCounts = new HashMap<>(countRecords());
     }
 
+    /** Runs work that is not the deployment's, and leaves its records in a topic out of the comparison. */
+    void excluding(String topic, Runnable work) {
+        int before = app.committedRecords(topic).size();
+        work.run();
+        notedCounts.computeIfPresent(
+                topic, (any, count) -> count + app.committedRecords(topic).size() - before);
+    }
+
     void forgetCountOf(String deletedTopic) {
         notedCounts.remove(deletedTopic);
     }

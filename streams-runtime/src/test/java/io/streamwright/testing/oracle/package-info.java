@@ -62,9 +62,15 @@
  *       a restore or reset replaces the state.
  *   <li>One that names an output covers each key until the key gets another record. It lasts longer if the warning is
  *       about a processor's later writes too, or about skips and a later update of that key has a dead letter.
+ *       It counts only for an output that {@code mend} does not serve.
  * </ul>
  *
- * <p>The test prints how many seeds needed each excuse, how often each pair of actions met, and any {@code Situation}
+ * <p>The user mends an output when told to, and after changing a filter. An output that the command serves must then
+ * equal its table, even if that table is excused. Only the surplus windows stay that the manual names. Where the manual
+ * promises a correction, a warning fails the seed.
+ *
+ * <p>The test prints how many seeds needed each excuse or ended with a wrong output, how many warnings were needless,
+ * how often each pair of actions met, and any {@code Situation}
  * that no seed met, such as a savepoint with pending calls. With {@code --full}, the step fails unless all pairs and
  * situations can be met.
  *

@@ -66,12 +66,13 @@ async function poll() {
 }
 
 /** The reasons of the health checks quote no error, because they are served without a token. */
-function problemOf({liveness, readiness, errors}) {
+function problemOf({liveness, readiness, errors, outdatedOutputs}) {
   const fatal = liveness.ok ? undefined : errors.findLast(error => error.outcome === 'SHUT_DOWN');
   if (fatal) {
     return `The application has failed. ${fatal.exception.split('.').at(-1)}: ${fatal.message.split('\n')[0]}`;
   }
-  return readiness.ok ? '' : `Not ready. ${readiness.reason}`;
+  const mends = outdatedOutputs.map(output => `Output ${output} may differ from its table. To make it equal, run: streamwright mend ${output}`);
+  return readiness.ok ? mends.join(' · ') : `Not ready. ${readiness.reason}`;
 }
 
 function showHeader({applicationId, role, state, liveness, readiness, errors}) {
