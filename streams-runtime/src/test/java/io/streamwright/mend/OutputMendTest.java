@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.OutputsFixture;
 import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.SimulatedImage;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
@@ -28,6 +32,8 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -225,8 +231,17 @@ final class OutputMendTest extends OutputsFixture {
                 .mapToObj(number -> "o" + number + "=" + number)
                 .toArray(String[]::new);
         run(counts("first", "p"), orders);
-        app.instances().forEach(instance -> instance.stallCommitters(3_000));
-        deploy(build(counts("second", "p")));
+        long outageEndMs = app.elapsedMs() + 20_000;
+        app.changeSetting(
+                "transaction.error.classifier",
+                ErrorClassifier.standard().withCategory(UncheckedIOException.class, ErrorCategory.PRODUCER_RETRIABLE));
+        app.deploy(build((table, others) -> to(table.groupBy((order, product) -> {
+                    if (app.elapsedMs() < outageEndMs) {
+                        throw new UncheckedIOException(new IOException("a service is down"));
+                    }
+                    return KeyValue.pair("p" + product, product);
+                })
+                .count(Materialized.as("second")))));
         assertThat(recorded().fill()).isPresent();
 
         assertThat(mend().deletedKeys()).isZero();
@@ -303,6 +318,21 @@ final class OutputMendTest extends OutputsFixture {
     }
 
     @Test
+    void deploymentTopicIsDeletedInAHold_tasksContinue() {
+        run(above(10), "a=50");
+        deploy(build(above(100)));
+        OutputMend command = beforeWrite("append", () -> {
+            app.cluster().topics().delete(DeploymentTopic.nameFor("app"));
+            throw new CancellationException();
+        });
+        assertThatThrownBy(() -> mend(command)).isInstanceOf(CancellationException.class);
+
+        write("orders", "b=500");
+
+        app.runUntil("the input has its result", () -> table().containsKey("b"));
+    }
+
+    @Test
     void commandIsKilledAtEachRequest_inputGoesOnAndARepeatMends() {
         run(above(10), "a=50", "b=500");
         deploy(build(above(100)));
@@ -316,7 +346,7 @@ final class OutputMendTest extends OutputsFixture {
                     throw new CancellationException();
                 }
             })));
-            long value = 1_000 + attempts;
+            long value = 1_000L + attempts;
             write("orders", "b=" + value);
             app.runUntil("the input has its result", () -> Objects.equals(table().get("b"), value));
         } while (failure instanceof CancellationException);
@@ -333,25 +363,30 @@ final class OutputMendTest extends OutputsFixture {
         String[] orders = IntStream.range(1_000, 1_400)
                 .mapToObj(number -> prefix + number + "=1")
                 .toArray(String[]::new);
-        var isSlow = new AtomicBoolean();
+        var slowRows = new AtomicInteger(Integer.MIN_VALUE);
         View slow = (table, others) -> to(table.mapValues(product -> {
-            app.cluster().timeline().spend(isSlow.get() ? 20 : 0);
+            if (slowRows.incrementAndGet() == 100) {
+                write(
+                        "orders",
+                        IntStream.range(1_000, 1_010)
+                                .mapToObj(number -> prefix + number + "=")
+                                .toArray(String[]::new));
+            }
+            app.cluster().timeline().spend(slowRows.get() > 0 ? 20 : 0);
             return product;
         }));
         run(slow, orders);
         deploy(build(slow));
-        isSlow.set(true);
-        long startMs = app.elapsedMs();
-        app.at(
-                startMs + 2_000,
-                () -> write(
-                        "orders",
-                        IntStream.range(1_000, 1_010)
-                                .mapToObj(number -> prefix + number + "=")
-                                .toArray(String[]::new)));
-        app.at(startMs + 4_000, () -> app.instances().get(0).crash());
+        slowRows.set(0);
+        var hasCrashed = new AtomicBoolean();
+        app.afterEachStep(() -> {
+            if (slowRows.get() >= 300 && !hasCrashed.getAndSet(true)) {
+                app.at(app.elapsedMs(), () -> app.instances().get(0).crash());
+            }
+        });
 
         assertThat(mend().deletedKeys()).isZero();
+        assertThat(app.instances().get(0).isUp()).isFalse();
         assertThat(table()).hasSize(390);
     }
 

@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the present step of a mend to an instance's tasks.
  *
- * <p>Thread-safe: one thread sets the step.
+ * <p>Thread-safe.
  */
 public final class MendFeed {
     /** An instance ends a hold after this time, since its command may have died. */
@@ -40,8 +41,7 @@ public final class MendFeed {
     private final Executor background;
     private final EndCheck end = new EndCheck("a mend's hold");
 
-    // Volatile: set by the thread that follows the deployment topic.
-    private volatile @Nullable Step step;
+    private final AtomicReference<@Nullable Step> step = new AtomicReference<>();
 
     /**
      * Creates a feed without a step.
@@ -84,9 +84,9 @@ public final class MendFeed {
 
     /** Takes a request that has changed. The caller wakes the workers. */
     public void follow(Optional<Entry.Mend> request) {
-        step = request.filter(next -> next.stage() != Entry.Mend.Stage.IDLE && paths.containsKey(next.output()))
+        step.set(request.filter(next -> next.stage() != Entry.Mend.Stage.IDLE && paths.containsKey(next.output()))
                 .map(this::stepFor)
-                .orElse(null);
+                .orElse(null));
     }
 
     private Step stepFor(Entry.Mend request) {
@@ -111,18 +111,20 @@ public final class MendFeed {
 
     /** Ends a hold that has lasted too long, which also keeps its command from committing. Call it periodically. */
     public void poll(Jitter jitter) {
-        Step present = step;
+        Step present = step.get();
         if (present != null
                 && present.request.stage() == Entry.Mend.Stage.HOLD
                 && writer.clock().monotonicMs() - present.sinceMs >= MAX_HOLD_MS) {
-            Entry.Mend hold = present.request;
-            end.start(
-                    background,
-                    jitter,
-                    () -> writer.updateIfNeeded(recorded -> recorded.mend().equals(Optional.of(hold))
-                            ? recorded.withMend(hold.next(Entry.Mend.Stage.IDLE))
-                            : recorded));
+            end.start(background, jitter, () -> release(present));
         }
+    }
+
+    private void release(Step held) {
+        Entry.Mend hold = held.request;
+        writer.updateIfNeeded(recorded -> recorded.mend().equals(Optional.of(hold))
+                ? recorded.withMend(hold.next(Entry.Mend.Stage.IDLE))
+                : recorded);
+        step.compareAndSet(held, null); // no image follows if the topic was deleted
     }
 
     Blueprint topology() {
@@ -132,7 +134,7 @@ public final class MendFeed {
     /** Returns null unless some tasks have work or must hold. */
     @Nullable
     Step step() {
-        return step;
+        return step.get();
     }
 
     /** Returns a result that is done when the step reflects all requests that were made before this call. */
