@@ -55,7 +55,7 @@ final class DocumentationLinksTest {
     void everyGuarantee_namesTestsThatExist() throws IOException {
         List<String> guarantees = Files.readAllLines(Path.of("../docs/start/guarantees.md")).stream()
                 .filter(line -> line.startsWith("|"))
-                .skip(2) // the table's header
+                .filter(line -> !line.endsWith("| test |") && !line.startsWith("|---")) // the headers
                 .toList();
         List<Path> tests;
         try (Stream<Path> files = Files.walk(Path.of("../streams-runtime/src/test/java"))) {

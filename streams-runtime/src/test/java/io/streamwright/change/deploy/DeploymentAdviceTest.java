@@ -218,7 +218,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
     }
 
     @Test
-    void sumOfAStreamGetsASecondOutput_filterWithANewStoreSendsItAllRows() {
+    void sumOfAStreamGetsASecondOutput_mendSendsItAllRows() {
         Consumer<StreamsBuilder> version = builder -> {
             KTable<String, String> sums =
                     events(builder, false).groupByKey().reduce(String::concat, Materialized.as("sums"));
