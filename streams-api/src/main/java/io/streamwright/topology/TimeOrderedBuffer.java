@@ -57,6 +57,9 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
     @Nullable
     Waiting<V> waiting(K key);
 
+    /** Gives the buffered update of a key another new value. It keeps its place. Does nothing if the key has no such update. */
+    void revise(K key, @Nullable V newValue);
+
     /** Returns the time of the earliest update; {@link #NOTHING_WAITS_MS} if there is none. */
     long firstTimeMs();
 

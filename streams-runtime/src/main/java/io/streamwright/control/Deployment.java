@@ -175,12 +175,17 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
         return mend().filter(running -> names.contains(running.output())).isPresent() ? marked.withoutMend() : marked;
     }
 
-    /** Ends the mend of an output, whose topic has this id and now equals its table. */
-    public Deployment withMendedOutput(String output, String topicId) {
-        return withOutdated(Set.of(output), false)
+    /** Begins a mend in place of any other. It covers a recreation of the topic so far, so a start must not end it for that. */
+    public Deployment withNewMend(Entry.Mend request, String topicId) {
+        return withOutdated(Set.of(request.output()), true)
                 .withOutputTopics(Maps.transformEntries(
-                        outputTopics(), (name, topic) -> name.equals(output) ? topic.withId(topicId) : topic))
-                .withoutMend();
+                        outputTopics(), (name, topic) -> name.equals(request.output()) ? topic.withId(topicId) : topic))
+                .withMend(request);
+    }
+
+    /** Ends the mend of an output, which now equals its table. */
+    public Deployment withMendedOutput(String output) {
+        return withOutdated(Set.of(output), false).withoutMend();
     }
 
     private Deployment withOutdated(Set<String> names, boolean isOutdated) {

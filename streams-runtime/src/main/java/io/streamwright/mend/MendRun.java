@@ -18,7 +18,7 @@ record MendRun(ApplicationLog application, String output, MendSteps steps, Consu
         String topicId = application.topicId(output);
         var keys = new SurplusKeys(application, output);
         try (steps) {
-            steps.begin();
+            steps.begin(topicId);
             progress.accept("asked the tasks to send each row to " + output + " again");
             steps.awaitRows();
             progress.accept("reading " + output);
@@ -34,7 +34,7 @@ record MendRun(ApplicationLog application, String output, MendSteps steps, Consu
             if (!application.topicId(output).equals(topicId)) {
                 throw steps.givenUp("its topic was deleted meanwhile. Wait until the new one is written");
             }
-            steps.finish(topicId);
+            steps.finish();
             return result;
         }
     }

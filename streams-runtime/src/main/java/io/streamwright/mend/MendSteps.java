@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,7 @@ final class MendSteps implements AutoCloseable {
     private static final long MAX_POLL_MS = 500;
     private static final long RETRY_MS = 1_000;
     private static final long REPORT_INTERVAL_MS = 5_000;
+    private static final int MAX_DOUBLINGS = 3;
 
     /** Leaves time for the tombstones before the instances end the hold. */
     private static final long HOLD_ANSWER_MS = MendFeed.MAX_HOLD_MS / 2;
@@ -65,18 +67,17 @@ final class MendSteps implements AutoCloseable {
     }
 
     /** Asks for the rows, in place of any other mend. The output counts as outdated until {@link #finish}. */
-    void begin() {
+    void begin(String topicId) {
         isRecorded = true;
-        change(recorded ->
-                recorded.withOutdatedOutputs(Set.of(request.output())).withMend(request));
+        change(recorded -> recorded.withNewMend(request, topicId));
     }
 
     void askForRows() {
         change(recorded -> isOwn(recorded) ? recorded.withMend(next(recorded, Stage.SEND)) : recorded);
     }
 
-    void finish(String topicId) {
-        change(recorded -> isOwn(recorded) ? recorded.withMendedOutput(request.output(), topicId) : recorded);
+    void finish() {
+        change(recorded -> isOwn(recorded) ? recorded.withMendedOutput(request.output()) : recorded);
         isRecorded = false;
         if (repeat(() -> Optional.of(writer.readSettled())).outdatedOutputs().contains(request.output())) {
             throw replaced();
@@ -120,7 +121,11 @@ final class MendSteps implements AutoCloseable {
                 seen = answers.progress();
                 changedAtMs = time.monotonicMs();
             } else if (time.monotonicMs() - changedAtMs >= timeoutMs) {
-                throw stalled(answers.toString());
+                throw stalled(
+                        answers.areComplete()
+                                ? answers.toString()
+                                : answers
+                                        + ". A task answers only if it runs on this release, and is not restoring, failing or paused");
             }
             time.sleepMs(pollMs);
         }
@@ -143,14 +148,19 @@ final class MendSteps implements AutoCloseable {
         progress.accept("the tasks have passed all " + answers.keys() + " keys");
     }
 
-    /** Holds the tasks, asks for the keys to delete, and returns their number. The tasks then run for at least as long as they have held. */
+    /** Holds the tasks, asks for the keys to delete, and returns their number. The tasks then run for at least as long as they have held. That
+     * time doubles with each failed attempt, so that one silent task does not halve the throughput of the others.
+     */
     int deleteInHold(Supplier<List<Surplus>> keys) {
+        var failures = new AtomicInteger();
         return repeat(() -> {
             requireOwn();
             long startMs = time.monotonicMs();
             Optional<Integer> deleted =
                     writer.inSession(Set.of(request.output()), session -> deleteInHold(session, keys));
-            time.sleepMs(time.monotonicMs() - startMs);
+            long heldMs = time.monotonicMs() - startMs;
+            int doublings = deleted.isPresent() ? 0 : Math.min(failures.incrementAndGet(), MAX_DOUBLINGS);
+            time.sleepMs(heldMs << doublings);
             return deleted;
         });
     }

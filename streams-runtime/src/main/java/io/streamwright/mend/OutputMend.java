@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the output topic of a table equal to that table, whatever has made them differ. The application keeps running, and no store changes.
+ * Makes the output topic of a table equal to that table, whatever has made them differ. The application keeps running, and no table changes.
  *
  * <p>The tasks send each row again. Every other key of the topic then gets a tombstone, which is a real null even behind a {@code
  * mapValues}. If there were any, the tasks send the rows once more, since a deleted key may be a former spelling of a valid one, or lie in its

@@ -33,7 +33,7 @@ record TaskAnswers(Map<Integer, MendMark> marks, long offsets) {
         return areComplete() && count(state) == marks.size();
     }
 
-    private boolean areComplete() {
+    boolean areComplete() {
         return !marks.isEmpty() && marks.values().stream().allMatch(mark -> mark.tasks() <= marks.size());
     }
 
@@ -58,8 +58,7 @@ record TaskAnswers(Map<Integer, MendMark> marks, long offsets) {
     @Override
     public String toString() {
         if (!areComplete()) {
-            return (marks.isEmpty() ? "no task has answered" : "only " + marks.size() + " tasks have answered")
-                    + " (a task does not while it restores, fails, is paused or runs on an earlier release)";
+            return marks.isEmpty() ? "no task has answered yet" : "only " + marks.size() + " tasks have answered yet";
         }
         long estimate =
                 marks.values().stream().mapToLong(MendMark::estimatedKeys).sum();

@@ -197,6 +197,20 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
     }
 
+    @Override
+    public void revise(K key, @Nullable V newValue) {
+        Binding<K, V> binding = binding();
+        byte[] serialized = binding.serdes().key(key).get();
+        Bytes stored = BufferFormat.stored(serialized);
+        BufferedUpdate before = parse(binding.bytes().get(stored));
+        byte[] now = valueBytes(binding, newValue);
+        if (before != null && !Arrays.equals(before.now(), now)) {
+            var revised = new BufferedUpdate(before.timeMs(), before.cause(), before.prior(), before.old(), now);
+            save(summary().replacing(serialized, before, revised));
+            binding.bytes().put(stored, revised.toBytes()); // last, as in put
+        }
+    }
+
     private static @Nullable BufferedUpdate parse(byte @Nullable [] stored) {
         return stored == null ? null : BufferedUpdate.of(stored);
     }

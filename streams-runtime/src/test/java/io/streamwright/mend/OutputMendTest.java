@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.base.Preconditions;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
@@ -13,6 +14,7 @@ import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.OutputsFixture;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
@@ -21,6 +23,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
@@ -37,9 +40,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -223,6 +228,165 @@ final class OutputMendTest extends OutputsFixture {
 
         assertThat(mend()).isEqualTo(new MendResult(0, 2));
         assertThat(table()).hasToString("{a0=1, b0=1, b10=5}");
+    }
+
+    @Test
+    void streamFilterBehindWindowsIsTightened_windowsThatItNowRejectsAreDeleted() {
+        write("orders", "a=50", "b=500");
+        run(windows(stream -> stream.filter((window, sum) -> sum > 10)));
+        deploy(windows(stream -> stream.filter((window, sum) -> sum > 100)));
+
+        assertThat(mend()).isEqualTo(new MendResult(0, 0));
+
+        assertThat(table()).hasToString("{b0=500}");
+    }
+
+    @Test
+    void outputKeepsAWrongWindow_losesItIfItIsEmptiedBeforeTheMend() {
+        write("orders", "a=1");
+        run(windows(UnaryOperator.identity()));
+        write("out", "b0=-9");
+        deploy(windows(UnaryOperator.identity()));
+        assertThat(mend()).isEqualTo(new MendResult(0, 1));
+
+        app.cluster().topics().delete("out");
+        app.createTopic("out", 1);
+        mend();
+
+        assertThat(table()).hasToString("{a0=1}");
+    }
+
+    private Topology windows(UnaryOperator<KStream<Windowed<String>, Long>> steps) {
+        var builder = new StreamsBuilder();
+        steps.apply(builder.<String, Long>stream("orders")
+                        .groupByKey()
+                        .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
+                        .reduce(Long::sum, Materialized.as("sums"))
+                        .toStream())
+                .to(
+                        "out",
+                        Produced.keySerde(Serdes.<Windowed<String>>serdeFrom(
+                                (topic, key) -> (key.key() + key.window().start()).getBytes(UTF_8),
+                                (topic, bytes) -> null)));
+        return builder.build(settings);
+    }
+
+    @Test
+    void functionsBeforeASuppressionHaveChanged_waitingUpdatesLeaveWithThePresentRows() {
+        Function<Long, View> version = factor -> (orders, others) -> to(orders.filter(
+                        (order, product) -> product > factor)
+                .mapValues(product -> factor * product)
+                .suppress(Suppressed.untilTimeLimit(Duration.ofMinutes(1), Suppressed.BufferConfig.unbounded())));
+        run(version.apply(10L), "a=50", "b=500");
+        deploy(build(version.apply(100L)));
+
+        mend();
+
+        app.write(Stream.of("w", "x", "y", "z")
+                .map(key -> new ProducerRecord<>("orders", null, 600_000L, key, 1_000L))
+                .toList());
+        app.runUntilQuiet(1_000);
+        assertThat(table()).hasToString("{b=50000}");
+    }
+
+    @Test
+    void strayRecordHasMovedStreamTimeFarAhead_rowsGetNoFutureTimestamp() {
+        View positive = (orders, others) ->
+                orders.toStream().filter((order, product) -> product > 0).to("out");
+        run(positive, "a=1", "b=2", "c=3", "d=4");
+        long aheadMs = app.cluster().timeline().nowMs() + Duration.ofDays(365).toMillis();
+        app.write(List.of(new ProducerRecord<>("orders", null, aheadMs, "stray", -1L)));
+        deploy(build(positive));
+
+        mend();
+
+        assertThat(app.read("out")).hasSize(8).allMatch(record -> record.timestamp() < aheadMs);
+    }
+
+    @Test
+    void instancesRestartWhileARecreatedOutputIsMended_mendGoesOn() {
+        run(ORDERS, "a=1");
+        deploy(build(ORDERS));
+        app.cluster().topics().delete("out");
+        app.createTopic("out", 1);
+
+        mend(SimulatedMend.commandFor(app, UnaryOperator.identity()).withProgress(line -> {
+            if (line.startsWith("asked the tasks")) {
+                app.stop(true);
+                deploy(build(ORDERS));
+            }
+        }));
+
+        assertThat(table()).hasToString("{a=1}");
+        assertThat(recorded().outputsToMend()).isEmpty();
+    }
+
+    @Test
+    void oneInstanceDoesNotAnswer_othersAreHeldLessAndLessOften() {
+        run(above(10), "a=50");
+        deploy(build(above(100)));
+        Set<Long> holds = new HashSet<>();
+        app.afterEachStep(() -> recorded()
+                .mend()
+                .filter(step -> step.stage() == Entry.Mend.Stage.HOLD)
+                .ifPresent(hold -> holds.add(hold.stepId())));
+        OutputMend command = SimulatedMend.commandFor(app, UnaryOperator.identity())
+                .withProgress(line -> {
+                    if (line.startsWith("reading")) {
+                        app.instances().get(0).pauseByUser(true);
+                    }
+                });
+
+        assertThatThrownBy(() -> mend(command))
+                .isInstanceOf(MendException.class)
+                .hasMessageContaining("some tasks do not answer");
+
+        assertThat(holds).hasSizeBetween(1, 2);
+    }
+
+    @Test
+    void functionThrowsAnErrorForAnOldRow_applicationRunsOn() {
+        run(ORDERS, "a=0");
+        deploy(build((orders, others) -> to(orders.mapValues(product -> {
+            if (product == 0) {
+                throw new AssertionError("not implemented");
+            }
+            return product;
+        }))));
+
+        assertGivesUpWhileInputGoesOn();
+    }
+
+    @Test
+    void transformerCannotBeOpenedForTheMend_applicationRunsOn() {
+        var isDown = new AtomicBoolean();
+        View transformed =
+                (orders, others) -> to(orders.transformValues(() -> new ValueTransformerWithKey<String, Long, Long>() {
+                    @Override
+                    public void init(io.streamwright.processor.ProcessorContext context) {
+                        Preconditions.checkState(!isDown.get(), "a service is down");
+                    }
+
+                    @Override
+                    public Long transform(String order, Long product) {
+                        return product;
+                    }
+
+                    @Override
+                    public void close() {}
+                }));
+        write("orders", "a=1");
+        deploy(build(transformed));
+        app.runUntilQuiet(1_000);
+        isDown.set(true);
+
+        assertGivesUpWhileInputGoesOn();
+    }
+
+    private void assertGivesUpWhileInputGoesOn() {
+        assertThatThrownBy(this::mend).isInstanceOf(MendException.class).hasMessageContaining("could not send 1 rows");
+        write("orders", "a=7");
+        app.runUntil("the input has its result", () -> Objects.equals(table().get("a"), 7L));
     }
 
     @Test

@@ -64,7 +64,7 @@ final class MendCommand implements Runnable {
     private String describe(MendResult result) {
         return result.keptWindows() > 0
                 ? "output " + output + " has all windows of its table, and keeps " + result.keptWindows()
-                        + " others, which may have expired there"
+                        + " others, which it cannot tell from expired ones. If some are wrong, empty the topic and mend it again"
                 : "output " + output + " equals its table; deleted keys: " + result.deletedKeys();
     }
 }

@@ -22,6 +22,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the present step of a mend to an instance's tasks.
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class MendFeed {
     /** An instance ends a hold after this time, since its command may have died. */
     public static final long MAX_HOLD_MS = 15_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MendFeed.class);
 
     private final Blueprint topology;
     private final Map<String, OutputPath> paths;
@@ -125,6 +129,10 @@ public final class MendFeed {
                 ? recorded.withMend(hold.next(Entry.Mend.Stage.IDLE))
                 : recorded);
         step.compareAndSet(held, null); // no image follows if the topic was deleted
+        LOG.info(
+                "the tasks that write output {} continue, since its mend has held them for {} s",
+                hold.output(),
+                MAX_HOLD_MS / 1_000);
     }
 
     Blueprint topology() {

@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.StoreAccess;
 import io.streamwright.control.Entry;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.SpecifiedStoreBuilder;
@@ -19,8 +20,10 @@ import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
+import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,14 +35,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the rows of a table to one of its outputs again, through the operators in between. No update may be cached. Confined to the task's thread. */
 final class RowResender implements AutoCloseable {
+    private static final Throwable REJECTED = new StreamsException("the log has rejected it");
+
     private final Entry.Mend request;
     private final OutputPath path;
     private final TaskContext task;
     private final NodeCalls nodes;
     private final StoreAccess stores;
     private final NodeContext context;
-    private final String stream;
-    private final TableRows.Reader rows;
+
+    private final TableOperator toStream;
+    private final List<TableOperator> suppressions;
+
+    /** By the node whose input they read. They are opened with the first row, since that runs user code. */
+    private final Map<String, TableRows.Reader> readers = new HashMap<>();
+
     private final String firstStep;
 
     /** The nodes that branch off behind a step. They have had the rows. */
@@ -52,15 +62,16 @@ final class RowResender implements AutoCloseable {
 
     RowResender(Entry.Mend request, OutputPath path, Blueprint topology, TaskAccess access) {
         List<String> steps = path.rowSteps(topology);
-        TableOperator toStream = Iterables.getOnlyElement(path.streams());
+
         this.request = request;
         this.path = path;
         this.task = access.context();
         this.nodes = access.nodes();
         this.stores = new StoreAccess(task);
         this.context = nodes.openContext();
-        this.stream = toStream.node();
-        this.rows = toStream.rows().orElseThrow().open(context);
+        this.toStream = Iterables.getOnlyElement(path.streams());
+        this.suppressions =
+                path.tables().stream().filter(TableOperator::isBuffer).toList();
         this.firstStep = steps.get(0);
         this.branches = access.definition().subTopology().nodes().stream()
                 .filter(node -> !Collections.disjoint(node.parents(), steps) && !steps.contains(node.name()))
@@ -83,16 +94,15 @@ final class RowResender implements AutoCloseable {
      * Handles a key of a store as one unit of work. Returns why its row was not sent. That reaches no exception handler: the application
      * would have run on without the mend.
      */
-    Optional<String> resend(String store, Listed<Object> listed) {
-        var failure = new AtomicReference<>(Optional.of("the log has rejected it"));
+    Optional<Throwable> resend(String store, Listed<Object> listed) {
+        var failure = new AtomicReference<Optional<Throwable>>(Optional.of(REJECTED));
         HeldResult stored = listed.key().held().get();
         nodes.runUnit(
-                stream,
+                toStream.node(),
                 List.of(request.stepId(), store, listed.position()),
                 stored,
-                () -> failure.set(
-                        nodes.attempt(stream, () -> send(store, listed.key().read(), stored.timestamp()))
-                                .map(Throwable::toString)));
+                () -> failure.set(nodes.attempt(
+                        toStream.node(), () -> send(store, listed.key().read(), stored.timestamp()))));
         return Objects.requireNonNull(failure.get());
     }
 
@@ -100,24 +110,41 @@ final class RowResender implements AutoCloseable {
         if (hasWindows && (!stores.keys(store).lists(key) || mayHaveExpired(key))) {
             return;
         }
-        ValueAndTimestamp<Object> row = rows.find(key);
-        // A consumer that goes by timestamps must not take it for an old record.
+        suppressions.forEach(suppression -> revise(suppression, key));
+        ValueAndTimestamp<Object> row = rowBefore(toStream, key);
+
         long timestamp = AgeLimits.accepted(
-                Longs.max(
-                        0,
-                        storedMs,
-                        row == null ? 0 : row.timestamp(),
-                        task.time().streamTime()),
+                Longs.max(0, storedMs, row == null ? 0 : row.timestamp(), RowSender.presentMs(task)),
                 request.maxAgeMs(),
                 task.clock().nowMs());
+        long sent = nodes.forwardedBy(path.sink());
         if (row != null) {
             nodes.without(
                     branches,
                     () -> nodes.deliver(
                             firstStep, new Record<@Nullable Object, @Nullable Object>(key, row.value(), timestamp)));
-        } else if (hasWindows) { // the command deletes no window, but this one is known to have no row
+        }
+        if (hasWindows
+                && nodes.forwardedBy(path.sink())
+                        == sent) { // the command deletes no window, but this one is known to have no row
             nodes.delete(path.sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
         }
+    }
+
+    /** A waiting update may have come through an earlier version of a function, and would later replace the right row. */
+    @SuppressWarnings("unchecked") // the buffer has the keys and values of its table
+    private void revise(TableOperator suppression, Object key) {
+        var buffer = (TimeOrderedBuffer<Object, Object>)
+                task.store(suppression.store().orElseThrow());
+        if (buffer.waiting(key) != null) {
+            buffer.revise(key, ValueAndTimestamp.getValueOrNull(rowBefore(suppression, key)));
+        }
+    }
+
+    private @Nullable ValueAndTimestamp<Object> rowBefore(TableOperator operator, Object key) {
+        return readers.computeIfAbsent(
+                        operator.node(), any -> operator.rows().orElseThrow().open(context))
+                .find(key);
     }
 
     /** Returns whether one side of a join may have dropped the window, so that the output has a better result than the stores. */
@@ -131,6 +158,6 @@ final class RowResender implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.closeContext(context, rows::close);
+        nodes.closeContext(context, () -> readers.values().forEach(TableRows.Reader::close));
     }
 }

@@ -62,13 +62,21 @@ final class RowSender implements AutoCloseable {
 
     /** Handles a key as one unit of work. */
     void correct(StaleKey stale) {
-        // A consumer that goes by timestamps must not take it for an old record.
-        long timestamp = Longs.max(0, stale.timestamp(), task.time().streamTime());
+
+        long timestamp = Longs.max(0, stale.timestamp(), presentMs(task));
         nodes.runUnit(
                 stream.node(),
                 List.of(part.output(), Bytes.wrap(stale.key())),
                 new HeldResult(stale.key(), stale.key(), null, timestamp, stale.headers(), Optional.empty()),
                 () -> keyOf(stale).filter(key -> !isAsBefore(key, stale)).ifPresent(key -> send(key, timestamp)));
+    }
+
+    /**
+     * Returns a timestamp for a row that is sent again. A consumer that goes by timestamps must not take it for an old record. But one stray record can
+     * have moved stream time into a future that brokers reject.
+     */
+    static long presentMs(TaskContext task) {
+        return Math.min(task.time().streamTime(), task.clock().nowMs());
     }
 
     /** The bytes may be of another serde. Only a key that gives the same bytes again certainly belongs to this task. */

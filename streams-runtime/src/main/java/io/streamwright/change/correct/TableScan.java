@@ -5,6 +5,7 @@ import io.streamwright.change.fill.KeyScan;
 import io.streamwright.change.fill.StoreAccess;
 import io.streamwright.control.Entry;
 import io.streamwright.control.MendMark;
+import io.streamwright.loop.Causes;
 import io.streamwright.store.ListedKeys.Listed;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.OffsetValues;
@@ -93,13 +94,14 @@ final class TableScan implements AutoCloseable {
         return true;
     }
 
-    private void failed(String cause) {
+    private void failed(Throwable cause) {
         if (failures++ == 0) {
             LOG.warn(
-                    "task {} cannot send a row of store {} to output {}, so the mend deletes no key: {}",
+                    "task {} cannot send a row of store {} to output {}, so the mend will be given up: {}",
                     task.context().environment().taskId(),
                     keyStores.get(index),
                     request.output(),
+                    Causes.message(cause),
                     cause);
         }
     }

@@ -204,6 +204,10 @@ public final class RecordFaults implements TransactionalState {
         } catch (ContainedException contained) {
             unwinding = null;
             return Optional.ofNullable(contained.getCause());
+        } catch (OutOfMemoryError exhausted) { // it may have interrupted a write of the engine
+            throw exhausted;
+        } catch (Error error) { // such as Kotlin's TODO(), which would fail each start until the work is withdrawn
+            return Optional.of(error);
         } finally {
             isContaining = false;
         }

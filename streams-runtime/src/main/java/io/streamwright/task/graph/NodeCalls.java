@@ -48,7 +48,7 @@ public final class NodeCalls {
         task.cursor().moveTo(null);
     }
 
-    /** Runs work of a node that changes no store. Returns its failure, which reaches no exception handler. */
+    /** Runs work of a node that needs no undoing. Returns its failure, which reaches no exception handler. */
     public Optional<Throwable> attempt(String node, Runnable work) {
         return faults.contain(() -> {
             try {
@@ -57,6 +57,11 @@ public final class NodeCalls {
                 faults.unprocessed(task.faultContext(node(node)), null, e);
             }
         });
+    }
+
+    /** Returns how many records have left a node. */
+    public long forwardedBy(String node) {
+        return node(node).forwarded();
     }
 
     /** Returns the processor whose records wait in a store. */
