@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -85,6 +86,14 @@ final class NewerRecords {
         List<Long> examples = new ArrayList<>();
         boolean isComplete = end == committed;
         try {
+            // A repartition topic loses its records soon after they are read.
+            isComplete &= first + 1 >= end
+                    || Objects.requireNonNull(application
+                                    .log()
+                                    .topics()
+                                    .startOffsets(Set.of(source))
+                                    .get(source))
+                            <= first + 1;
             CommittedScan.scan(application.log(), source, first, end, record -> {
                 if (record.key() != null && record.offset() < end) {
                     HashCode id = idOf(source, record);

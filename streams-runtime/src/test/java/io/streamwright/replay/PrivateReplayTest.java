@@ -146,6 +146,27 @@ final class PrivateReplayTest {
         harness.close();
     }
 
+    @Test
+    void recordBehindAPurgedRepartitionIsReplayed_saysThatNewerOnesMayHaveGoneBefore() throws InterruptedException {
+        builder.<String, String>stream("in")
+                .repartition(Repartitioned.as("again"))
+                .mapValues(this::checked)
+                .to("out");
+        harness.write("in", "ann", "bad", "ann", "new");
+        run();
+        String topic = harness.log().topics().names().stream()
+                .filter(name -> name.endsWith("-again-repartition"))
+                .findAny()
+                .orElseThrow();
+        harness.log()
+                .topics()
+                .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(topic, 0))));
+
+        fixAndReplay();
+
+        assertThat(warnings).singleElement().asString().contains("may have gone before the replayed ones");
+    }
+
     @ParameterizedTest
     @CsvSource({"ann, true", "bob, false"})
     void recordOfAStatelessCopyIsReplayed_saysWhetherNewerOnesOfItsKeyHaveGoneBefore(
