@@ -1,6 +1,7 @@
 package io.streamwright.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
@@ -8,6 +9,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.reset.ApplicationReset;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.Savepoints;
@@ -133,14 +135,39 @@ final class MigrationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("applications")
     void resultsAreThoseOfAnUninterruptedRun(Application application) throws Exception {
-        moveThereAndBack(application, application.name + "-", moving -> {});
+        moveThereAndBack(application, application.name + "-", Map.of(), moving -> {});
+    }
+
+    @LongRuns.Only
+    @Test
+    void streamsGroupProtocol_resultsAreThoseOfAnUninterruptedRun() throws Exception {
+        moveThereAndBack(applications().get(0), "protocol-", Map.of("group.protocol", "streams"), moving -> {});
+    }
+
+    @LongRuns.Only
+    @Test
+    void streamsGroupProtocol_resetIsRefusedWhileKafkaStreamsRuns() throws Exception {
+        MovingApp app = app(applications().get(0), "protocol-reset-");
+        app.settings().put("group.protocol", "streams");
+        writeLeg(app, app.inputs(), 0, false);
+
+        try (KafkaStreams streams = app.startBefore("at_least_once")) {
+            app.awaitCommitted();
+            Set<String> topics = Set.copyOf(log.topics().names());
+
+            assertThatThrownBy(() -> ApplicationReset.of(app.settings()).run())
+                    .hasMessageContaining("has running members that are not Streamwright instances");
+
+            assertThat(log.topics().names()).containsAll(topics);
+            assertThat(streams.state().isRunningOrRebalancing()).isTrue();
+        }
     }
 
     @LongRuns.Only
     @ParameterizedTest(name = "{0}")
     @MethodSource("applications")
     void rescaledBeforeItMovesBack_kafkaStreamsContinues(Application application) throws Exception {
-        moveThereAndBack(application, "rescaled-" + application.name + "-", moving -> {
+        moveThereAndBack(application, "rescaled-" + application.name + "-", Map.of(), moving -> {
             assertThat(Savepoints.of(moving.settings()).rescale(Rescaling.to(PARTITIONS + 1), directory))
                     .isNotEmpty();
             // Kafka Streams would not notice that its local state is of former changelogs.
@@ -150,9 +177,11 @@ final class MigrationTest {
         });
     }
 
-    private void moveThereAndBack(Application application, String topics, Consumer<MovingApp> beforeMovingBack)
+    private void moveThereAndBack(
+            Application application, String topics, Map<String, String> settings, Consumer<MovingApp> beforeMovingBack)
             throws Exception {
         MovingApp moving = app(application, topics);
+        moving.settings().putAll(settings);
         MovingApp staying = app(application, "still-" + topics);
 
         try (KafkaStreams uninterrupted = staying.startBefore("at_least_once")) {
