@@ -227,7 +227,7 @@ final class SavedInputs {
         if (mayHaveExpiredOffsets(manifest) && !manifest.omissions().contains(Manifest.EXPIRED)) {
             warnings.add(
                     "WARNING: no task has committed the saved offsets of " + Inventory.topicsOf(read.keySet())
-                            + ". Unless you had set them, they had expired, and records count twice: set them before the start");
+                            + ". If you had set these offsets with a tool, nothing is wrong. Otherwise they had expired at the backup, so records would count twice: set the offsets before the start");
         }
         for (InputLoss loss : losses) {
             String finding = loss.describe() + ". Prefer a newer savepoint, or a reset if the stores hold only tables";

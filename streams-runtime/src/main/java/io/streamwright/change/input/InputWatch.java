@@ -45,6 +45,23 @@ import org.slf4j.LoggerFactory;
  * <p>A live reader of transactions meets a gap in each batch, and checking those would read its input twice. They count as markers, with a
  * warning unless the topic's settings keep the cleaner away.
  *
+ * <p>Limits:
+ *
+ * <ul>
+ *   <li>The admin client fetches the batches again, until the first repeated key or to the end of the backlog. One that is wrapped, or lacks READ
+ *       on the input, cannot search, and markers then count as losses.
+ *   <li>If an input's {@code cleanup.policy} is visible and lacks {@code compact}, it fetches only 200 offsets from each partition's first gap, and
+ *       searches further only if a record is missing there. So a later loss in a topic that was compacted earlier, and is written in transactions, can
+ *       go unnoticed.
+ *   <li>The search asks the partition's leader. With {@code client.rack}, tasks may read a follower, and each replica is compacted at its own time. A
+ *       record that only the follower has removed goes unnoticed, and one that only the leader has removed can cause a needless warning.
+ *   <li>A table's keys are compared with the input. If it has no changelog, or over a million records in it, the warning comes once the task is
+ *       behind by {@code delete.retention.ms} or a day.
+ *   <li>A task counts as a live reader while it is less than 5 s behind.
+ *   <li>A closing instance waits up to 5 s for its checks, and names the offsets that stay unchecked. The task's next owner repeats such a check,
+ *       also after a crash.
+ * </ul>
+ *
  * <p>Thread-safe: one check runs at a time, under a lock that only background threads take.
  */
 public final class InputWatch implements GapChecks {

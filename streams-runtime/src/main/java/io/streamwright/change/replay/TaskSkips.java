@@ -219,7 +219,7 @@ final class TaskSkips implements SkipImpact {
     private void reportOutputs(List<String> topics) {
         if (reportedOutputs.addAll(topics)) {
             LOG.warn(
-                    "task {} has skipped an update of a table, which no replay gives to topics {}."
+                    "task {} has skipped an update of a table, and a replay cannot write it to topics {}."
                             + " They lack each skipped update until its row is written again. Fix the cause, and run streamwright mend for each (logged once)",
                     task.context().environment().taskId(),
                     topics);

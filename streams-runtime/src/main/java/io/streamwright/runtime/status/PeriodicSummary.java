@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** Logs an instance's work once per {@code log.summary.interval.ms}. Confined to the {@link StatusLoop}. */
 final class PeriodicSummary {
 
-    /** Has the name that docs/operate/operating.md lists, which logging configurations refer to. */
+    /** Has the name that docs/operate/troubleshooting.md lists, which logging configurations refer to. */
     private static final Logger LOG = LoggerFactory.getLogger("io.streamwright.runtime.PeriodicSummary");
 
     private final StatusSources sources;

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Passes restoration progress to the log, the instance's status and the user's listener. Thread-safe. */
 public final class RestoreReports implements RestoreProgress {
-    /** Has the name that docs/operate/operating.md lists, which logging configurations refer to. */
+    /** Has the name that docs/operate/troubleshooting.md lists, which logging configurations refer to. */
     private static final Logger LOG = LoggerFactory.getLogger("io.streamwright.runtime.RestoreReports");
 
     static final long LOG_INTERVAL_MS = 10_000;

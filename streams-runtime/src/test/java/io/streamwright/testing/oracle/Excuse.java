@@ -29,7 +29,7 @@ enum Excuse {
             + " )(\\S+) has records from before it got more partitions, which may be processed after"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
-    UPDATE_WITHOUT_REPLAY("no replay (?:can repeat, so stores|gives to topics) (\\[.*?])"),
+    UPDATE_WITHOUT_REPLAY("(?:no replay can repeat, so stores|a replay cannot write it to topics) (\\[.*?])"),
     UPDATE_LEFT_OUT("^store (\\S+) may lack"),
     /** Counts only after a rescale and a cleaning. Otherwise the topic shows whether there is a newer row. */
     UNORDERED_ROW("^the tables on topic (\\S+) may lack"),
