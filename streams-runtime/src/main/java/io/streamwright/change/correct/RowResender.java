@@ -22,6 +22,7 @@ import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
 import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,13 +30,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the rows of a table to one of its outputs again, through the operators in between. No update may be cached. Confined to the task's thread. */
 final class RowResender implements AutoCloseable {
-    private static final Throwable REJECTED = new StreamsException("the log has rejected it");
 
     private final Entry.Mend request;
     private final OutputPath path;
@@ -95,15 +94,17 @@ final class RowResender implements AutoCloseable {
      * would have run on without the mend.
      */
     Optional<Throwable> resend(String store, Listed<Object> listed) {
-        var failure = new AtomicReference<Optional<Throwable>>(Optional.of(REJECTED));
+        List<Optional<Throwable>> attempts = new ArrayList<>(1);
         HeldResult stored = listed.key().held().get();
         nodes.runUnit(
                 toStream.node(),
                 List.of(request.stepId(), store, listed.position()),
                 stored,
-                () -> failure.set(nodes.attempt(
+                () -> attempts.add(nodes.attempt(
                         toStream.node(), () -> send(store, listed.key().read(), stored.timestamp()))));
-        return Objects.requireNonNull(failure.get());
+        return attempts.isEmpty()
+                ? Optional.of(new StreamsException("the log has rejected it"))
+                : Iterables.getLast(attempts);
     }
 
     private void send(String store, Object key, long storedMs) {
