@@ -172,7 +172,7 @@ final class SerdeChangeTest {
         assertThat(warningsOf(tableWrittenWith(utf16()), harness.settings()))
                 .singleElement()
                 .asString()
-                .contains("output out", "its key serializer has changed");
+                .contains("output out may differ from its table", "streamwright mend out");
     }
 
     private static Serde<String> utf16() {
