@@ -236,7 +236,7 @@ public sealed interface Entry {
     }
 
     /**
-     * Asks the tasks that write an output for the next step of a mend. They answer with a {@link MendMark}.
+     * Asks the tasks that write an output for the next step of a mend. They answer with a {@code MendMark}.
      *
      * @param id names one run of the command
      * @param maxAgeMs how old a timestamp the output accepts

@@ -1,8 +1,8 @@
 package io.streamwright.mend;
 
 import io.streamwright.change.command.ApplicationLog;
+import io.streamwright.change.correct.MendMark;
 import io.streamwright.control.Entry;
-import io.streamwright.control.MendMark;
 import io.streamwright.task.input.CommittedTime;
 import java.util.HashMap;
 import java.util.List;

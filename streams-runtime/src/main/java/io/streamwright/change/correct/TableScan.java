@@ -4,7 +4,6 @@ import com.google.common.primitives.Ints;
 import io.streamwright.change.fill.KeyScan;
 import io.streamwright.change.fill.StoreAccess;
 import io.streamwright.control.Entry;
-import io.streamwright.control.MendMark;
 import io.streamwright.loop.Causes;
 import io.streamwright.store.ListedKeys.Listed;
 import io.streamwright.task.TaskAccess;

@@ -2,9 +2,8 @@ package io.streamwright.change.correct;
 
 import com.google.common.util.concurrent.Futures;
 import io.streamwright.change.correct.MendFeed.Step;
+import io.streamwright.change.correct.MendMark.State;
 import io.streamwright.control.Entry;
-import io.streamwright.control.MendMark;
-import io.streamwright.control.MendMark.State;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;

@@ -1,5 +1,6 @@
-package io.streamwright.control;
+package io.streamwright.change.correct;
 
+import io.streamwright.control.Entry;
 import io.streamwright.task.input.OffsetValues;
 import java.util.List;
 import java.util.Optional;
