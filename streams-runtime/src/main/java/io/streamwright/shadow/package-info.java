@@ -17,6 +17,32 @@
  *       thus lack the last windows that the original has closed, and {@code awaitCaughtUp} may time out.
  * </ul>
  *
+ * <h2>Retention of the copies</h2>
+ *
+ * <p>A copy keeps its records and tombstones for good. If the cluster refuses that, the copy gets the first setting that it accepts:
+ *
+ * <ul>
+ *   <li>For {@code delete.retention.ms}, that is a year, {@code topic.delete.retention.ms}, or the cluster's default. If the shadow outlives it,
+ *       counted from its savepoint if it began with one, a comparison can report deleted rows as missing.
+ *   <li>For {@code retention.ms}, that is {@code topic.retention.ms}. A comparison reports expired results as missing.
+ * </ul>
+ *
+ * <p>In both cases, a switch asks {@code uncorrected} or {@code partial-correction} about a table.
+ *
+ * <h2>Questions that are precautions</h2>
+ *
+ * <ul>
+ *   <li>A switch asks {@code partial-state} if a source has a pattern and the shadow began without a savepoint, or if a stream that feeds a store was
+ *       compacted after the shadow had read it. To find that out, it may fetch all input since the shadow's start again, before it stops anything.
+ *   <li>If the stores come from Kafka Streams or an earlier release, their past inputs are not on record. A switch then warns, unless the shadow has a
+ *       savepoint from after the original's first start with this release. It asks {@code partial-state} if an output of a stream, or a table that
+ *       it corrects, may depend on a store. Compare the outputs, and then accept it.
+ *   <li>It asks {@code wall-clock} if {@code suppress} follows a join or suppression of windows, or if a stateful processor can get its records in
+ *       another order. That is harmless if the processor holds no result back.
+ *   <li>It asks {@code other-windows} if several operators have the same windows and unnamed stores, or if it cannot compare the records that are held
+ *       back. That happens with a custom store, on an earlier release, and if a task holds over 100,000 records or 64 MiB outside time windows.
+ * </ul>
+ *
  * <h2>Corrections after a savepoint</h2>
  *
  * <p>If the shadow began with a savepoint, the corrections of a switch cover the same results as a comparison. A key
