@@ -87,7 +87,7 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
         }
         TableOutput table = outputs().orElse(Map.of()).get(output);
         return table == null
-                ? Optional.of("no start has recorded its table")
+                ? Optional.of("user code chooses its topic, or no start has recorded its table")
                 : table.obstacle().map(TableOutput.Obstacle::text);
     }
 

@@ -82,7 +82,7 @@ final class PartialResetTest extends OutputsFixture {
         app.runUntilQuiet(1_000);
 
         assertThat(table()).hasToString("{p1=3}");
-        assertThat(lines).isEmpty();
+        assertThat(lines).as("the former rows are unknown").isNotEmpty().allMatch(line -> line.endsWith(MEND));
     }
 
     private static View windows(int seconds) {

@@ -534,6 +534,7 @@ final class SecuredKafkaTest {
                 .map(record -> record.substring(0, record.indexOf('=')))
                 .containsExactlyInAnyOrder(
                         "application graph 0",
+                        "application output topics",
                         "application outputs",
                         "application topics",
                         "counted",

@@ -504,7 +504,7 @@ final class TransactionalSinkTest {
     }
 
     @Test
-    void tableIsReset_userIsToldToEmptyItsOutputButNotTheSinksTopic() throws InterruptedException {
+    void tableIsReset_userIsToldToMendItsOutputButNotTheSinksTopic() throws InterruptedException {
         try (AppHarness harness = harness(1)) {
             harness.createTopic("rows", 1);
             var builder = new StreamsBuilder();
@@ -518,10 +518,10 @@ final class TransactionalSinkTest {
                     .run();
 
             assertThat(plan.keptLines())
-                    .filteredOn(line -> line.contains("Empty it"))
+                    .filteredOn(line -> line.startsWith("output "))
                     .singleElement()
                     .asString()
-                    .startsWith("output rows ");
+                    .endsWith("streamwright mend rows");
         }
     }
 

@@ -60,7 +60,8 @@ final class SwitchOfOutputsTest extends SwitchFixture {
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("WARNING"))
                 .hasSize(warns ? 1 : 0)
-                .allMatch(line -> line.contains("1 keys to update"));
+                .allMatch(line -> line.endsWith("streamwright mend out"));
+        assertThat(lines).filteredOn(line -> line.contains("1 keys to update")).hasSize(warns ? 1 : 0);
     }
 
     @Test
@@ -326,7 +327,9 @@ final class SwitchOfOutputsTest extends SwitchFixture {
 
         run(tool());
 
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: output out may differ"));
+        assertThat(lines)
+                .anyMatch(line -> line.startsWith("WARNING: output out is not corrected")
+                        && line.contains("user code chooses its topic"));
     }
 
     @Test
@@ -343,7 +346,7 @@ final class SwitchOfOutputsTest extends SwitchFixture {
                 .filteredOn(line -> line.startsWith("WARNING"))
                 .singleElement()
                 .asString()
-                .contains("output other is empty, and will lack each row until it changes");
+                .endsWith("streamwright mend other");
     }
 
     @ParameterizedTest
@@ -390,7 +393,9 @@ final class SwitchOfOutputsTest extends SwitchFixture {
         assertThat(correcting.plan()).anyMatch(line -> line.contains("1 keys have a row in another partition"));
         run(correcting);
 
-        assertThat(lines).anyMatch(line -> line.startsWith("WARNING: 1 keys of out keep an older row"));
+        assertThat(lines)
+                .anyMatch(line -> line.startsWith("1 keys of out keep an older row"))
+                .anyMatch(line -> line.startsWith("WARNING") && line.endsWith("streamwright mend out"));
     }
 
     @ParameterizedTest

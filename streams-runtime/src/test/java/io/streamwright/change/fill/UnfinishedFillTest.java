@@ -118,7 +118,7 @@ final class UnfinishedFillTest extends OutputsFixture {
 
         assertThat(Warnings.of(DeploymentReport.class, () -> app.deploy(builder.build(settings))))
                 .anyMatch(line -> line.contains("store view is not filled"))
-                .anyMatch(line -> line.contains("output out is not corrected"));
+                .anyMatch(line -> line.endsWith(MEND));
     }
 
     @Test
@@ -149,7 +149,7 @@ final class UnfinishedFillTest extends OutputsFixture {
 
         run(version.apply(false));
 
-        assertThat(warnings).anyMatch(line -> line.contains("the fill of an earlier deployment has not ended"));
+        assertThat(warnings).anyMatch(line -> line.contains("output chosen-topics(orders+others) is not corrected"));
     }
 
     @Test
@@ -160,7 +160,7 @@ final class UnfinishedFillTest extends OutputsFixture {
 
         restore(backup);
 
-        assertThat(warnings).anyMatch(line -> line.matches(".*output out .* it was still being filled.*"));
+        assertAsksForMend();
     }
 
     @Test
@@ -189,8 +189,7 @@ final class UnfinishedFillTest extends OutputsFixture {
 
         run(versions.get(2));
 
-        assertThat(warnings)
-                .anyMatch(line -> line.matches(".*output out .* the fill of an earlier deployment has not ended.*"));
+        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
     @Test
