@@ -234,6 +234,9 @@ final class Judge {
         if (view.isStored()
                 && view.operator() != Operator.VERSIONED_SOURCE
                 && app.cluster().topics().names().contains(changelog)) {
+            if (hasKeyInSeveralTasks(changelog)) {
+                return Optional.empty();
+            }
             Map<RowKey, Long> rows = new HashMap<>();
             app.committedRecords(changelog)
                     .forEach(record -> rows.compute(
@@ -248,6 +251,17 @@ final class Judge {
         Map<String, Map<RowKey, Long>> inputs = new HashMap<>();
         version.inputsOf(view).forEach(input -> storedRows(input).ifPresent(rows -> inputs.put(input.name(), rows)));
         return inputs.keySet().containsAll(view.inputs()) ? Optional.of(view.compute(inputs)) : Optional.empty();
+    }
+
+    /** Such a table has no one row of that key. It needs the excuse that the user has accepted {@code misplaced}. */
+    private boolean hasKeyInSeveralTasks(String changelog) {
+        List<ByteBuffer> keys = app.cluster().partitions().stream()
+                .filter(partition -> partition.name().topic().equals(changelog))
+                .flatMap(partition -> partition.committed(0, partition.endOffset()).stream()
+                        .map(record -> ByteBuffer.wrap(record.key()))
+                        .distinct())
+                .toList();
+        return Set.copyOf(keys).size() < keys.size();
     }
 
     private List<Difference> differences(View view, Map<RowKey, Long> rows) {
