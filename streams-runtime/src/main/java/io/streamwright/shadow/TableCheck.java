@@ -172,7 +172,13 @@ record TableCheck(
     }
 
     List<String> notCompared(String output, String cause) {
-        return warning(output, "is not compared with the shadow's copy: " + cause);
+        if (own.obstacleToMending(output).isEmpty()) {
+            return warning(output, "is not compared with the shadow's copy: " + cause);
+        }
+        // Its remedy moves all consumers, which unchanged code does not need.
+        return List.of("WARNING: output " + output + " is not compared (" + cause
+                + "). If the new code computes other rows, each key keeps its old one until it changes. "
+                + TableOutput.remedy(output));
     }
 
     private List<String> warning(String output, String finding) {

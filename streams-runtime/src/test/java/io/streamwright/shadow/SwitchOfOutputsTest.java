@@ -333,6 +333,25 @@ final class SwitchOfOutputsTest extends SwitchFixture {
     }
 
     @Test
+    void severalBranchesWriteAnOutput_warnsOnlyForTheCaseThatTheCodeDiffers() {
+        Consumer<StreamsBuilder> code = builder -> {
+            KStream<String, Long> sums = sumsOf(builder.stream("in")).toStream();
+            sums.to("out");
+            sums.mapValues(sum -> -sum).to("out");
+        };
+        startOriginal(code, 111);
+        startShadow(code);
+
+        run(tool());
+
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith("WARNING"))
+                .singleElement()
+                .asString()
+                .contains("output out is not compared", "If the new code computes other rows");
+    }
+
+    @Test
     void newOutputAndItsCopyLackTheRowsOfASavepoint_warnsBeforeTheCut() {
         startOriginal(sums(in -> in), 111);
         restore(save());
