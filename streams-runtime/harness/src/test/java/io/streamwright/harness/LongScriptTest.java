@@ -89,12 +89,12 @@ final class LongScriptTest {
     }
 
     @Test
-    void everyStep_isInTheManual() throws Exception {
-        String manual = Files.readString(ROOT.resolve("docs/contributing.md"));
+    void everyStep_isDescribedInTheHelp() throws Exception {
+        String help = run(0, "--help");
 
         assertThat(run(0, "--list").lines())
                 .contains("tests", "s3", "environments")
-                .allMatch(step -> manual.contains("\n| `" + step + "` |"));
+                .allMatch(step -> help.contains("\n  " + step + ": "));
     }
 
     private void standIn(String program, String commands) throws IOException {

@@ -30,6 +30,23 @@ import org.junit.jupiter.api.io.TempDir;
  * have the default handlers.
  *
  * <p>Runs mostly wait for timeouts, so {@code -Dparallel=N} of them share the cluster. They also meet each other's moves of coordinators.
+ *
+ * <p>For each seed, two instances with standbys and a global table work off a backlog on two SASL brokers, restart, lose their disks, and are
+ * backed up and restored. They have up to four threads, and in half of the seeds sends that are slow enough for several lanes. These faults
+ * occur:
+ *
+ * <ul>
+ *   <li>A call, callback or future of a consumer, producer or admin client fails, before or after its effect.
+ *   <li>A connection drops before or after the broker has acted, a response is late, a broker refuses logins, a quota throttles, or a leader
+ *       or coordinator moves.
+ * </ul>
+ *
+ * <p>An instance that stops is started again with its disk, and a command that fails is repeated. Outputs, changelogs, stores and the restored
+ * backup must then equal a batch computation, which reads with Kafka's own consumer. The test prints how often each kind of call was made to
+ * fail, and which never were.
+ *
+ * <p>A seed takes about two minutes. It fixes which calls fail, but not the timing, so a failure may need several repetitions of
+ * {@code .ci/long faults -Dseed=N -Dseeds=1}. {@code -Dorg.slf4j.simpleLogger.log.io.streamwright=info} logs each fault.
  */
 @Tag("broker")
 final class SeededFaultsTest {
