@@ -22,7 +22,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Drives the trials of the workload {@code failures}. */
+/**
+ * Drives the trials of the workload {@code failures}.
+ *
+ * <p>In the cells {@code step} and {@code record}, user code throws for 1 % of the records, chosen by their value. In {@code step} only the
+ * failing step is skipped, so the record's copy stays. In {@code record} it is skipped whole, and the result is compared with that of
+ * {@code ks-tuned} in {@code step}. No count may include a record that has failed.
+ */
 final class FailureRun {
     private static final int KEYS = 10_000;
 

@@ -27,6 +27,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /**
  * Drives one trial of the ledger. The input is written and the output is read in the driver, so that the measured JVM
  * holds only the engine. Owned by the driver's main thread; two more threads feed the paced payments and sample the load.
+ *
+ * <p>The start runs from the launch of the JVM until each account has a balance. It includes creating the internal topics.
+ *
+ * <p>Requests are the broker's counts by API key, without heartbeats and the driver's own. With {@code --idle}, they are counted again for a
+ * minute, from five minutes after the last result. Requests and connections by client id come from the clients' metrics at the end.
  */
 final class LedgerRun {
     private static final int ACCOUNTS = 10_000;

@@ -23,7 +23,23 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Drives one trial of scattered updates on a large state, from its loading to the restart after SIGKILL. */
+/**
+ * Drives one trial of scattered updates on a large state, from its loading to the restart after SIGKILL.
+ *
+ * <p>The rows are running sums with 1,000 random bytes each. A trial takes four steps:
+ *
+ * <ul>
+ *   <li>The application creates all rows in key order, which needs little compaction.
+ *   <li>The driver sends 3 million updates of random rows ({@code --scale} changes their number). The first quarter is the warm-up.
+ *   <li>The measurement lasts until nine tenths are committed. Then the JVM is killed at full load.
+ *   <li>A new JVM starts on the same directory, and finishes the input. {@code kill -9, s} runs from its launch until each partition has a new
+ *       committed result. Kafka Streams first rebuilds its stores, unless {@code enable.transactional.statestores} is set.
+ * </ul>
+ *
+ * <p>A profiler must write its file while this JVM runs, since it is killed. The peak RSS includes the first step. The page cache is not
+ * limited, so the files may fit into memory. The broker does not compact the changelog, because that work would fall into the measurement by
+ * chance. A state of 10 GB needs about 35 GB of disk.
+ */
 final class ScatteredRun {
     /** Keeps the broker from compacting the loaded rows at some point of the measurement. */
     static final Map<String, String> SETTINGS = Map.of("topic.min.cleanable.dirty.ratio", "1");

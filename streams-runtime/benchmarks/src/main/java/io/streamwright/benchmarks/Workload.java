@@ -19,39 +19,57 @@ enum Workload {
     Q17,
     Q19,
     UNIQUE_KEYS,
-    /** Backlogs whose state is ten times its budget. */
+    /** Backlogs whose state is ten times its budget; see {@link Pipeline}. */
     LARGE_JOIN,
     LARGE_SESSIONS,
-    /** A backlog of change data capture. */
+    /**
+     * A backlog of change data capture, with 2 million JSON records of a {@link io.streamwright.benchmarks.data.Shop}: 500,000 orders are joined by
+     * foreign key with 50,000 products (inner) and 50,000 customers (left), and summed by region and category. The last sums must equal a query of
+     * the final tables. The number of intermediate results depends on an engine's caches, and on the order in which it reads the topics.
+     */
     CDC,
     /** A backlog for 125,000 rows of 2 kB. */
     LARGE_ROWS,
-    /** Updates of random rows in a state of a given size, and a restart after SIGKILL. */
+    /** Updates of random rows in a state of a given size, and a restart after SIGKILL; see {@link ScatteredRun}. Runs only if it is named. */
     SCATTERED,
     PASS_THROUGH,
     WORD_COUNT,
     SUM,
     JOIN,
+    /** JSON orders joined with a table of 10,000 customers, and aggregated in tumbling windows of a minute. */
     JSON,
+    /** One partition, with calls of 200 ms and 500 in flight. */
     CALLS_200,
+    /** One partition, with calls of 5 ms and 64 in flight. */
     CALLS_5,
     /** The same two, with an idempotency key. */
     KEYED_CALLS_200,
     KEYED_CALLS_5,
     /** The latency of a sum behind a call of 5 ms, without and with an idempotency key. */
     CALL_LATENCY,
+    /** The sum with ten times as much state as its budget. The page cache still applies. */
     BEYOND_MEMORY,
+    /** The sum with more partitions. */
     PARTITIONS_64,
+    /** The sum with more input. */
     TENFOLD_INPUT,
+    /** The {@link io.streamwright.benchmarks.trial.Latency} of the sum at 5,000 records/s, or 20,000 on the embedded log. */
     LATENCY,
+    /** The same on 64 partitions. */
     LATENCY_64,
+    /** A ledger on two threads, whose payments are repartitioned to 10,000 accounts for balances and window totals; see {@link LedgerRun}. */
     PARTITIONS,
     RECOVERY,
-    /** A start with an empty disk, on three brokers. */
+    /**
+     * A start with an empty disk, on three brokers; see {@link RestoreRun}. There are 10 million rows of 100 bytes in 32 partitions, and one in a
+     * hundred changes after the snapshots.
+     */
     RESTORE,
+    /** The cost of that feature, which alternates on and off in one JVM to cancel drift. */
     WATERMARKS,
+    /** The same for the inspector. */
     INSPECTOR,
-    /** A copy and a count while a task fails or records are skipped. Also called {@code skips}. */
+    /** A copy and a count while a task fails or records are skipped; see {@link FailureRun}. Also called {@code skips}. */
     FAILURES,
     /** Backlogs on 64 partitions with 1, 4 and 16 threads; see {@link ThreadsRun}. */
     THREADS,

@@ -48,7 +48,12 @@ import org.apache.flink.util.Collector;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Runs a trial on a local Flink cluster, with the others' number of threads as its parallelism, and an exactly-once Kafka sink. */
+/**
+ * Runs a trial on a local Flink cluster, with the others' number of threads as its parallelism, and an exactly-once Kafka sink.
+ *
+ * <p>It has tuned clients, object reuse, no Kryo, and a watermark that lags by the others' grace. It pauses a second between checkpoints,
+ * because each copies all heap state. It runs with kafka-clients 4.2.0, because its connector fails with 4.4.0.
+ */
 public final class FlinkJob {
     private static final Codec<byte[]> BYTES =
             new Codec<>(PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO, bytes -> bytes, bytes -> bytes);

@@ -6,19 +6,28 @@ import io.streamwright.benchmarks.flink.FlinkJob;
 import java.util.EnumSet;
 import java.util.Locale;
 
-/** A stream processor in one configuration. Trials run in this order. */
+/** A stream processor in one configuration. Trials run in this order. docs/internals/benchmarks.md has the settings of the main ones. */
 public enum Engine {
     KS_DEFAULT,
     STREAMWRIGHT_KAFKA,
+    /** With combining, aggregates as objects and hand-over, for which one instance is the best case. */
     STREAMWRIGHT_COMBINING,
     KS_TUNED,
+    /** Tuned, with {@code enable.transactional.statestores}. */
     KS_TRANSACTIONAL,
+    /** Tuned, with Streamwright's state budget as its record cache, and one RocksDB cache of the same size as Streamwright's. */
     KS_SAME_MEMORY,
+    /**
+     * A transactional consume-transform-produce loop with tuned clients, which commits once a second and could not recover from a crash. It shows what
+     * the topics themselves cost. {@code CPU vs plain} includes the broker on both sides.
+     */
     PLAIN_CLIENTS,
+    /** See {@link io.streamwright.benchmarks.flink.FlinkJob}. */
     FLINK_HEAP,
+    /** The same on RocksDB, with Bloom filters, incremental checkpoints and Streamwright's total state memory. */
     FLINK_ROCKSDB,
     STREAMWRIGHT_EMBEDDED,
-    /** On the embedded log. */
+    /** On the embedded log, with {@code num.stream.threads=2}. */
     STREAMWRIGHT_2_THREADS;
 
     public boolean isKafkaStreams() {

@@ -4,7 +4,12 @@ import com.google.common.math.Quantiles;
 import io.streamwright.benchmarks.data.Dataset;
 import java.util.stream.LongStream;
 
-/** Percentiles of the time from when an input record is due until a read-committed reader has its result. */
+/**
+ * Percentiles of the time from when an input record is due until a read-committed reader has its result.
+ *
+ * <p>It is measured for 5 s after a warm-up, or for 25 s in the workload {@code partitions}. A run whose latency keeps growing is marked
+ * {@code NOT SUSTAINED}, and is no basis for a ratio.
+ */
 public record Latency(double p50Ms, double p99Ms, double maxMs) {
     /** Fed at once before the paced records, to open every task and compile the record path. */
     private static final int INITIAL_RECORDS = 100_000;

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a query of Nexmark as fast as its slowest stage allows. After a warm-up it measures for a fixed time. Then it ends
  * the input, and waits until all results are committed. Confined to the main thread of the measured JVM.
+ *
+ * <p>The measurement lasts 60 s. The warm-up lasts 40 s, and at least until the first windows have expired. The input is preloaded, but an
+ * {@code InputGate} releases it as a live producer would: evenly, and only while the engine keeps up. Flink needs no gate, and the embedded
+ * log has none. If the input ends early, {@code measured s} is below 60: raise {@code --scale}.
  */
 final class SustainedRun {
     /** The requests come from the measured JVM, and take about half a percent of its CPU time. */
