@@ -71,6 +71,13 @@ public class StreamsConfig extends AbstractConfig {
     /**
      * Whether records bypass a repartition topic if their reader runs in the same instance. Such records have offset -1,
      * advance no query's position, and are missing for other consumers of the topic. Default false.
+     *
+     * <p>A downstream task that fails or lags reads from the repartition topic for a while. Handlers and dead letters thus get real offsets,
+     * but that task's code may run twice for a record. A slow downstream task delays each of its instance's commits by about 250 ms. After 32
+     * such commits in a row, it reads from the topic until it has kept up for a while.
+     *
+     * <p>Tasks with calls, {@code delay}, a sink, a join of a stream with a repartitioned table, or a custom or unlogged store always read the
+     * repartition topic. With {@code transaction.scope=task}, all tasks do.
      */
     public static final String REPARTITION_HAND_OVER_CONFIG = "repartition.hand.over";
 
@@ -317,6 +324,59 @@ public class StreamsConfig extends AbstractConfig {
     /**
      * Whether checks that Kafka Streams lacks are errors rather than warnings. The default is the system property of
      * this name, and without it false in the replacement jars and true elsewhere.
+     *
+     * <p>Without strict checks, each of these cases logs a warning, and then:
+     *
+     * <ul>
+     *   <li>A serde is missing, or a default serde cannot be created or lacks one direction: the first record that needs it fails the task.
+     *   <li>A topic for output, dead letters or late records is missing: its first record waits for it, up to {@code max.block.ms} or a
+     *       minute. Only that task waits, and it repeats its uncommitted records.
+     *   <li>A source pattern matches no topic: the application runs. If an internal topic takes its partition count from that source, the
+     *       instance waits in {@code REBALANCING}.
+     *   <li>No broker responds at the start within {@code task.timeout.ms}: the start waits until {@code close()}.
+     *   <li>Input was deleted beyond the committed offset, and no reset policy is set: the task continues at the earliest offset.
+     *   <li>A global store's topic gets more partitions: they are read after a restart.
+     *   <li>A deployment changes a store incompatibly or abandons waiting records, or an aggregation merges topics with different partition
+     *       counts: the application starts, unless a store could not even be restored or rebuilt. Results may be wrong.
+     *   <li>A setting is null, or outside a range that Kafka Streams does not check: the default applies. An unsuitable class fails when it is
+     *       used.
+     *   <li>{@code transaction.timeout.ms} does not exceed the commit interval: tasks commit after half the timeout. With an explicit
+     *       {@code exactly_once_v2}, a shorter timeout is always an error.
+     *   <li>A {@code transformValues} without a store gives another old value than it had forwarded: that value is forwarded, and aggregates
+     *       may be wrong.
+     *   <li>A processor catches an exception of {@code forward}: the task continues.
+     *   <li>A serializer fails in a sink behind a processor: the processing handler is asked after the production handler.
+     *   <li>A processor forwards through the context of another: the record goes to its own children.
+     *   <li>A processor forwards in {@code close()}: the record is dropped.
+     *   <li>{@code state.dir} is unusable, and all stores are in memory: the instance runs as a dynamic member of its group.
+     *   <li>{@code state.dir} is unset, and the home directory is not writable: the state goes to {@code streamwright-<user>/state} in
+     *       {@code java.io.tmpdir}.
+     *   <li>{@code ensure.explicit.internal.resource.naming} without a {@code TopologyConfig} finds generated names: the application runs.
+     *   <li>{@code application.id} has characters that topics cannot have: the application runs if it has no internal topics.
+     *   <li>An argument is dubious, such as an empty name or a negative limit: it is accepted, or replaced by zero or the default. A window
+     *       before the epoch is not stored. These checks see no settings, so only the system property applies to them.
+     *   <li>The test driver gets several threads in turn, oversized records, or invalid names or settings: it accepts them. It skips a record
+     *       of a global topic that cannot be deserialized.
+     * </ul>
+     *
+     * <p>{@code store()} with a wrong partition or store type then logs no warning, and each read throws.
+     *
+     * <p>These cases are always errors, although Kafka Streams continues:
+     *
+     * <ul>
+     *   <li>Committed offsets have expired or were deleted, although the application has run.
+     *   <li>Unread records of an internal topic were deleted, and there is no reset policy.
+     *   <li>A deployment would abandon the work of calls, timers, sinks or combining, or changes a store between rows, windows and sessions.
+     *   <li>A store contradicts its changelog, a custom store cannot be restored, or a handler would skip a {@code ProcessorStateException}.
+     *   <li>Another thread uses a store of a processor's context, forwards or schedules. A processor or transformer calls {@code register}.
+     *   <li>A caught exception of {@code forward} has passed a stateful DSL operator, comes from a handler, or has dead letters.
+     *   <li>An output topic is still missing after the wait, and the production handler has retried five times.
+     *   <li>The instances of an application differ in the inputs or stores of a sub-topology.
+     *   <li>An input topic is deleted and recreated while it is read, or a committed offset is from the deleted topic.
+     *   <li>A store's key deserializer returns null.
+     *   <li>A global store's source or processor has other children.
+     *   <li>{@code application.id} is null, has a slash or has over 200 characters.
+     * </ul>
      */
     public static final String STRICT_CONFIG = "streamwright.strict";
 

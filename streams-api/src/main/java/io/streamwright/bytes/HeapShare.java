@@ -3,7 +3,7 @@ package io.streamwright.bytes;
 import java.util.OptionalLong;
 
 /**
- * The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists them.
+ * The default limit of each large use of the heap, which the JVM sizes for its container. docs/operate/operating.md lists the largest.
  *
  * <p>Classes and clients take a fixed part of the heap. If the shares fill the rest of the old generation, every collection is a full
  * one. So they shrink faster than the heap below 512 MiB: to two thirds at 256 MiB, and to half at 128 MiB.
@@ -49,6 +49,7 @@ public enum HeapShare {
     REPLAYS_OF_A_TASK(128, 4),
     /** The rows of dead letters for which their topics are searched together. */
     REPLAYED_ROWS(8, 128),
+    /** The recent subscriptions of a foreign-key join. An inner join takes twice that. */
     SUBSCRIPTIONS_OF_A_JOIN(256, 16),
     EMBEDDED_LOG_TAIL(8, 64),
     EMBEDDED_LOG_CLEANER(16, 256);

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Partitions added to the topic are used from the next transaction on.
  *
+ * <p>On Kafka 4.3.0 and 4.4.0, a broker can skip the marker of a commit during an outage, which blocks the partition's readers. A writer with
+ * a fixed id checks for that when it opens. Unless its user has READ on the topic, and on {@code __consumer_offsets} for positions, repair the
+ * partition before you open the writer again, which makes the coordinator forget the outcome.
+ *
  * <p>Confined to the first thread that uses it.
  *
  * @param <K> the key type; equal serialized keys go to the same partition, null keys to any

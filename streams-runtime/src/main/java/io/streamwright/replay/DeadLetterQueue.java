@@ -74,7 +74,15 @@ import org.slf4j.LoggerFactory;
  * <p>A replayed update follows any later updates of its row. A map or set can then regain a deleted row, and must be
  * rebuilt.
  *
+ * <p>A row is {@code UNORDERED} if its topic has deleted the record, or if {@code toTable} follows a repartition or merge. After a rescale, a
+ * row whose key has moved to another partition is {@code UNORDERED} too, if compaction may have removed a later tombstone of that key.
+ *
  * <h2>Edits</h2>
+ *
+ * <p>A record is {@code SUPERSEDED} if its key was erased, or its row was changed by {@code put}, {@code fill} or {@code delete}.
+ * {@code eraseIf} covers only the keys that the savepoint had, and {@code replay} warns of that. A record is {@code UNORDERED} after a
+ * {@code transform} or {@code rekey} that concerns it, and after an edit of a table that derives from its table. If a replay had already
+ * queued the record, an edit of its repartition topic converts it too.
  *
  * <p>So that a replay undoes no edit, the state keeps hashes of the last 500 edited keys of each store and of the last
  * 4,000 erased keys, or half as many with schema ids. Records from before older edits are {@code UNORDERED}, as are

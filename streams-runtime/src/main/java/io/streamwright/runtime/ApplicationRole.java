@@ -6,6 +6,9 @@ import java.util.Optional;
 /**
  * An application's part in a switch, as one of its instances knows it.
  *
+ * <p>Commands with a retired application's id fail, except {@code clear-up}, {@code dead-letters list} and {@code savepoint create --retired}.
+ * A shadow whose original is retired for another warns, is not ready, and refuses to start.
+ *
  * @param counterpart the id of a shadow's original, or of a retired application's successor; otherwise empty
  */
 public record ApplicationRole(Kind kind, Optional<String> counterpart) {

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * task that the topology has lost, or of a committer after a change of {@code transaction.scope}. <b>Rule: each instance watches all
  * partitions that the application writes, and writes the markers that the application's ended transactions lack.</b> That opens and
  * fences no id, so it does not matter whether the writer still runs.
+ *
+ * <p>That takes about 15 s, and needs READ on the topic, or on {@code __consumer_offsets} for offsets. Without ALTER on the cluster, the
+ * instance logs the command that repairs the partition.
  */
 final class MarkerSweeps {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerSweeps.class);

@@ -54,6 +54,11 @@ public final class Rescaling {
     /**
      * Like {@link #byKey(String)}, for a store with other keys.
      *
+     * <p>A key can have one schema id in its store and another in the topic that partitions the store, if the registry has an id for each
+     * topic or ids are in headers. Then return the key's bytes as they are in that topic, and give the same function to
+     * {@code SavepointEdit.byKey}. With windows, choose a multiple of the present number of partitions. A table that is restored from its
+     * source topic gets a changelog in a rescale, so {@code rekey} it afterwards.
+     *
      * @param recordKey maps the serialized key of a row, without its window, to that of the records. For the left table of a
      *     foreign-key join, it also gets that key as the subscriptions have it
      */

@@ -97,6 +97,9 @@ public final class SavepointEdit implements AutoCloseable {
      * a table then emits each changed row as one update, before it takes input. Of a versioned table, that is the latest version.
      *
      * <p>A row whose update has yet to be emitted keeps it, whatever is set here: a later put or deletion replaces its new value.
+     *
+     * <p>While updates wait, reading the savepoint shows the new values, but its files still have the old ones, also after an erasure. Convert
+     * formats and keys first, since the application must read both values. A rebuild of the store drops the updates, with a warning.
      */
     public SavepointEdit forwarding(boolean isForwarded) {
         forwards = isForwarded;
@@ -498,6 +501,19 @@ public final class SavepointEdit implements AutoCloseable {
     /**
      * Rewrites the keys of a store or repartition topic, and moves the rows to the partitions of their new keys. Call it for each one that
      * has those keys, including the stores of {@code suppress} and {@code delay}. Returns the number of rewritten records.
+     *
+     * <p>Some keys need further steps:
+     *
+     * <ul>
+     *   <li>For a foreign-key join, drain the application before you save. Rewrite its subscription store as {@code NAME/left} or
+     *       {@code NAME/right}, for the table whose keys change.
+     *   <li>If an input has old and new keys mixed, convert every key with {@code selectKey} or {@code groupBy}.
+     *   <li>If lookups have another schema than their global table, convert the key in the join's key selector.
+     *   <li>If the source topic of a table without a changelog has both schema ids, write the old rows again with the new schema, and delete
+     *       their former keys. Meanwhile, list {@code keys:STORE} in {@code deployment.accepted.changes}. If only the table's local state has
+     *       the former id, delete that state.
+     *   <li>If you return to the former schema after a failure, rewrite the repartition topic if it has unread records with new keys.
+     * </ul>
      *
      * @param store with the serde of the former keys, without their windows. Its value serde is not used
      * @param newKeySerde configured as in the application. It is called for the store and its repartition topic, and may register schemas

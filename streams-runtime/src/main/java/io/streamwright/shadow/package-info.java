@@ -29,6 +29,28 @@
  *
  * <p>In both cases, a switch asks {@code uncorrected} or {@code partial-correction} about a table.
  *
+ * <h2>Questions of a switch</h2>
+ *
+ * <ul>
+ *   <li>{@code wall-clock}: Results depend on timing, which differs between two applications. Those around the switch may be missing or
+ *       repeated.
+ *   <li>{@code other-windows}: The versions hold back different records, as in windows or stream joins. Their results may be missing or
+ *       repeated.
+ *   <li>{@code other-inputs}: Only one version reads a topic, so its records have results only before the switch or only after it.
+ *   <li>{@code partial-state}: The shadow's stores or tables may lack input, or an edit or replay of the original. Or, since its savepoint, a
+ *       global table may have changed, or the original may have been reset, rescaled or restored to an earlier state.
+ *   <li>{@code present-values}: A store is fed by a source pattern, a call, or a join with a load-first table, so the shadow got today's
+ *       topics, answers or rows for old input. Run {@code compare}, and then accept it.
+ *   <li>{@code dead-letters}: The versions have skipped different records. Replay them first, with each version's settings.
+ *   <li>{@code uncorrected}: A table's output may differ from the shadow's rows until each key changes. Accepting also skips the
+ *       {@code --correct} of an interrupted switch.
+ *   <li>{@code partial-correction}: {@code --correct} can cover only the keys that were written since the shadow's first start. If the copy
+ *       has lost records or tombstones to retention, it would delete those rows or bring deleted ones back.
+ *   <li>{@code other-producers}: {@code --correct} would delete or replace the rows of other producers.
+ *   <li>{@code own-output}: The topology reads one of its outputs. It will go on reading its copy, so it misses other producers and must keep
+ *       {@code shadow.of}.
+ * </ul>
+ *
  * <h2>Questions that are precautions</h2>
  *
  * <ul>

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * Converts between a task's progress and its committed offsets, whose metadata has its times and the state of its {@link
  * OffsetKeeper}s.
  *
+ * <p>The times take a compact form if they exceed the brokers' {@code offset.metadata.max.bytes}, by default from about 40 windowed branches
+ * or repartitions in one sub-topology. Without DESCRIBE_CONFIGS on the cluster, the task assumes 1 KiB, which is about 10 branches.
+ *
  * <p>Confined to the task's thread.
  */
 final class TaskOffsets {

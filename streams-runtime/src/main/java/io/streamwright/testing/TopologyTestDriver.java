@@ -50,6 +50,19 @@ import org.jspecify.annotations.Nullable;
  * record is committed before {@link TestInputTopic#pipeInput} returns. To test failed transactions, call {@link
  * #commitByHand} and then use {@link #commit}, {@link #abort} and {@link #crash}.
  *
+ * <p>It differs from the driver of Kafka Streams 4.4.0 in these cases:
+ *
+ * <ul>
+ *   <li>Each sub-topology has a task of its own, with its own id and stream time, as in production.
+ *   <li>A record that throws is rolled back, and the processors are recreated, as after any abort. The next input skips it. {@code commit()}
+ *       and {@code restart()} retry it, as does any call after {@code commitByHand()} or {@code faults()}.
+ *   <li>The default timestamp of an input is the driver's wall clock, and not the system's time.
+ *   <li>{@code state.dir} holds a directory for each driver, which {@code close()} deletes.
+ *   <li>A {@code put} through {@code getKeyValueStore} gives a row of a timestamped store the timestamp 0, because a changelog cannot hold -1.
+ *   <li>If the test writes to a cached table's store, only the store changes, and the table emits no update.
+ *   <li>If a cached table deletes an absent key, its changelog gets a tombstone.
+ * </ul>
+ *
  * <p>Use a driver only on the thread that created it.
  */
 public class TopologyTestDriver implements Closeable {

@@ -13,6 +13,18 @@ import org.apache.kafka.common.Uuid;
  * <p>Resets and restores need the group for themselves. An id thus holds while the instance is a member without a break,
  * and is looked up again after one.
  *
+ * <p>Such a service differs from Kafka in these cases:
+ *
+ * <ul>
+ *   <li>If the application may not read and write its deployment topic, local state is rebuilt at each start, and after the instance has
+ *       dropped out of its group. Snapshots are off.
+ *   <li>A global store is rebuilt at each start, unless retention has deleted the start of its topic.
+ *   <li>If a {@code TopicWriter} has lost its offset and its topic is not empty, {@code committedPosition()} throws and names the last
+ *       position, since the topic may be a new one.
+ *   <li>If a user deletes a topic and creates it again, the application notices that only if the offsets do not fit. It must be reset
+ *       afterwards.
+ * </ul>
+ *
  * <p>Thread-safe: one lock, which is held while reading the log.
  */
 public final class SubstituteIds {

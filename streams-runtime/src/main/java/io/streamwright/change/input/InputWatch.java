@@ -62,6 +62,8 @@ import org.slf4j.LoggerFactory;
  *       also after a crash.
  * </ul>
  *
+ * <p>A stream gets a warning for any removal, even of aborted records or of records that it had read.
+ *
  * <p>Thread-safe: one check runs at a time, under a lock that only background threads take.
  */
 public final class InputWatch implements GapChecks {

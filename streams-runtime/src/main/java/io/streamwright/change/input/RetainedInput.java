@@ -43,6 +43,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * </ul>
  *
  * <p>Settings can be hidden, and can have changed. They tell a likely loss from a doubt, and are never required.
+ *
+ * <p>For a table, replaced records leave a restore exact. It then warns about stores behind {@code toStream} or a lookup, which may have seen
+ * other versions. If the tombstone of a saved row has expired, a table that is loaded from its source topic deletes the row, and for any other
+ * the restore asks.
  */
 public final class RetainedInput {
     /** How far to search on each side of an offset for a repeated key, and how far a command searches a stream without a suspicion. */

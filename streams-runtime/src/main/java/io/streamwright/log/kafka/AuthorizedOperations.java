@@ -25,6 +25,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the brokers what this client's ACLs allow (KIP-430). Unlike a refused request, an operation that is missing from
  * the response is no denial in their audit log. Thread-safe.
+ *
+ * <p>The application asks before it uses an optional ACL. The audit log can still have denials:
+ *
+ * <ul>
+ *   <li>for each purge without DELETE;
+ *   <li>for aborts and slow commits without DESCRIBE on {@code __consumer_offsets};
+ *   <li>for the application's own {@code -streamwright-} topics, if its ACLs do not cover them;
+ *   <li>once per start of a topology with windows or repartitions, which reads a broker setting;
+ *   <li>before Kafka 4.1, once per start for each transactional id of another user.
+ * </ul>
  */
 record AuthorizedOperations(Admin admin, NewTopics newTopics) {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizedOperations.class);

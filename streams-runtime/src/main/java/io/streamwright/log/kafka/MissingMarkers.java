@@ -73,6 +73,17 @@ import org.slf4j.LoggerFactory;
  * {@code __consumer_offsets}. The second is used after an abort or a restart, if the first takes longer than 100 ms, or
  * if a leader has acknowledged records without an offset.
  *
+ * <p>After a restart, the last transaction's partitions are unknown. So a committer checks all outputs and internal topics, and a task with
+ * its own id those that it writes. That includes orphaned topics, and at the first start of a deployment the outputs that it drops. A skipped
+ * marker is not repaired in these cases:
+ *
+ * <ul>
+ *   <li>Its topic was chosen per record or by a handler, before a crash.
+ *   <li>With {@code transaction.scope=task}, it is in the output of a crashed task whose number the next version gives to another.
+ *   <li>Its transaction was the last of a producer id, which is one in 32,767.
+ *   <li>A release without this check has reused the transactional id.
+ * </ul>
+ *
  * <p>Thread-safe.
  */
 final class MissingMarkers {

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * found one of its partitions unavailable. It waits without a transaction, so an outage parks only the ids that were in use
  * when it began.
  *
+ * <p>The committers of an instance draw from 64 ids at first, a task has four, and more are added when all are parked. The other instances
+ * list the added ids of one that has left the group. After any other crash, a transaction of such an id can stay open until its timeout.
+ *
  * <p>Thread-safe: one lock, which is not held during calls of the log. A parked id belongs to this loop, and any other
  * to its committer.
  */
