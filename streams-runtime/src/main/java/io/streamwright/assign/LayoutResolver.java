@@ -190,8 +190,8 @@ public final class LayoutResolver {
                         "internal topic " + wanted.name() + " exists with " + existing
                                 + " partitions, but the topology needs " + wanted.partitions()
                                 + " for its inputs " + layout.inputPartitions(any -> true) + ". "
-                                + "If the topic was already orphaned at a rescale, delete it or choose another name. If it is in use: "
-                                + remedy(wanted.name(), existing));
+                                + remedy(wanted.name(), existing)
+                                + ". Only if the topic was already orphaned at a rescale, delete it or choose another name");
             }
         });
     }

@@ -269,6 +269,7 @@ class LayoutResolverTest {
         assertThatThrownBy(() -> layout(repartitioned(OptionalInt.empty())))
                 .isInstanceOf(MisconfiguredInternalTopicException.class)
                 .hasMessageContaining("app-by-key-repartition exists with 3 partitions, but the topology needs 4")
+                .hasMessageMatching(".*run the command rescale.*Only if .* orphaned .* delete it.*")
                 .hasMessageContaining("reset the application");
     }
 
