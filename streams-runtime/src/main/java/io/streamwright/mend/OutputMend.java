@@ -87,7 +87,7 @@ public final class OutputMend {
                             send,
                             "delete all other keys of " + output
                                     + ", also those of other producers. That needs --accept " + OTHER_PRODUCERS,
-                            "if any key was deleted, let the tasks send the rows once more");
+                            "let the tasks send the rows once more if any key was deleted");
         }
     }
 
