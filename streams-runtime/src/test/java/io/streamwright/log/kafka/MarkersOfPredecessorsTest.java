@@ -94,8 +94,8 @@ final class MarkersOfPredecessorsTest {
                 recordDeployment(log, broker.address());
 
                 assertThat(endOfDeployment(log) - endOffset)
-                        .as("the missing marker, the records of the store, outputs and topics, and their marker")
-                        .isEqualTo(5);
+                        .as("the missing marker, the records of the store, graph, outputs and topics, and their marker")
+                        .isEqualTo(6);
                 assertThat(blocked(log)).isEmpty();
             }
         }
