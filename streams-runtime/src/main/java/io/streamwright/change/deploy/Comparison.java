@@ -57,8 +57,13 @@ record Comparison(
         Map<String, StateDescription> after = new TreeMap<>(Maps.transformEntries(described, stores::check));
         checkPendingWork(after, matching);
         after.putAll(stores.checkOtherTopics());
-        Map<String, StateDescription> edits =
-                new WaitingEdits(pending, fill).verify(facts.before(), described.keySet(), facts.existing(), report);
+        Map<String, StateDescription> edits = new WaitingEdits(pending, fill)
+                .verify(
+                        facts.before(),
+                        described.keySet(),
+                        declared.layout().inputPartitions(any -> true).keySet(),
+                        facts.existing(),
+                        report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
         addOrphans(after);
         new UnusedTopics(declared, facts, pending, report)

@@ -5,6 +5,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -100,9 +102,26 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
     }
 
     boolean hasLiveRows(String changelog, RowKind kind) {
+        return hasLiveRows(changelog, kind, any -> true);
+    }
+
+    /** Treats a value that is no work like a tombstone. */
+    boolean hasLiveRows(String changelog, RowKind kind, Predicate<byte[]> isWork) {
         return log.topics().stableOffsets(RowSample.partitionsOf(log, changelog)).entrySet().stream()
                 .anyMatch(end -> LiveRows.existIn(
-                        visitor -> CommittedScan.scan(log, end.getKey(), end.getValue(), visitor),
+                        visitor -> CommittedScan.scan(
+                                log,
+                                end.getKey(),
+                                end.getValue(),
+                                record -> visitor.test(
+                                        record.value() == null || isWork.test(record.value())
+                                                ? record
+                                                : new LogRecord(
+                                                        record.offset(),
+                                                        record.timestamp(),
+                                                        record.key(),
+                                                        null,
+                                                        record.headers()))),
                         kind,
                         MAX_FOLLOWED_KEYS));
     }

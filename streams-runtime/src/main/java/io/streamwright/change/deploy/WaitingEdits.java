@@ -10,6 +10,7 @@ import io.streamwright.topology.RowKind;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Decides for which stores the tasks open a store of {@link RowEdits}. Once that is empty, the next start orphans it. */
 record WaitingEdits(PendingWorkCheck pending, Fill fill) {
@@ -18,10 +19,12 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
      * not read its deployment record finds them by their topics.
      *
      * @param declared the stores of the topology that is starting
+     * @param inputs the topics that it reads
      */
     Map<String, StateDescription> verify(
             Map<String, StateDescription> before,
             Set<String> declared,
+            Set<String> inputs,
             Set<String> existingTopics,
             DeploymentReport report) {
         Map<String, StateDescription> waiting = new TreeMap<>();
@@ -48,11 +51,22 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
             } else if (declared.contains(store)) {
                 waiting.put(store, edits);
                 report.used("topic " + changelog, true);
-            } else if (!report.accepts(Kind.PENDING, store)) {
+            } else if (!report.accepts(Kind.PENDING, store) && isMissed(changelog, table, inputs)) {
                 report.unforwarded(store);
             }
         }
         return waiting;
+    }
+
+    /** The former rows of a source table only give old values to the updates from its topic, so they end with its last reader. */
+    private boolean isMissed(String changelog, @Nullable StateDescription table, Set<String> inputs) {
+        return table == null
+                || table.hasOwnChangelog()
+                || inputs.contains(table.topic())
+                || pending.hasLiveRows(
+                        changelog,
+                        RowKind.TABLE,
+                        entry -> RowEdits.formerUntil(entry).isEmpty());
     }
 
     /** Nobody has asked for the former rows of a source table, so they must not need an ACL. */

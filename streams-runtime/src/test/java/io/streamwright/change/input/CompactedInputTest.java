@@ -175,6 +175,20 @@ final class CompactedInputTest {
     }
 
     @Test
+    void tableIsRemovedRightAfterTheRestore_itsFormerRowsRefuseNoStart() throws InterruptedException {
+        Savepoint backup = runAndSave(sumOfTable("all"));
+        harness.write("in", "bob", "21");
+        tool().restore(backup, OVERWRITING);
+        harness.createTopic("other", 1);
+        harness.write("other", "ann", "7");
+        var builder = new StreamsBuilder();
+        builder.stream("other").to("out");
+        topology = builder.build();
+
+        assertThat(run()).isEqualTo("7");
+    }
+
+    @Test
     void sourceIsChangelogAndSkippedRecordHasReplacedARow_restoreAsks() throws InterruptedException {
         skipARecordOfBob();
         Savepoint backup = save();
