@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Checks that a savepoint fits its target, and decides the changes. It changes nothing itself. */
@@ -433,6 +434,14 @@ final class RestorePlan {
     private void skip(String input) {
         inputOffsets.putAll(inputs.skip(input, manifest.deployment()));
         lines.add("skip the records of intermediate topic " + input);
+    }
+
+    /** Returns whether an input continues beyond records that the application has not read, as after a restore of an older savepoint. */
+    boolean goesForward() {
+        return inputOffsets.entrySet().stream().anyMatch(start -> {
+            OffsetAndMetadata committed = inventory.inputOffsets().get(start.getKey());
+            return start.getValue() > (committed == null ? 0 : committed.offset());
+        });
     }
 
     private void announceRepeatedResults() {

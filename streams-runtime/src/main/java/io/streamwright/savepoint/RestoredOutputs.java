@@ -114,8 +114,14 @@ final class RestoredOutputs implements AutoCloseable {
                 attempt(outputsOf(store), () -> compare(store));
             }
         }
+        // Reading the input again brings a table without a store up to date, but going forward does not. Other
+        // obstacles can hide such a table.
+        boolean goesForward = plan.goesForward();
         uncorrected.addAll(Maps.filterValues(
-                        described(), output -> output.obstacle().equals(Optional.of(Obstacle.UNLOGGED)))
+                        described(),
+                        output -> output.obstacle()
+                                .filter(obstacle -> goesForward || obstacle == Obstacle.UNLOGGED)
+                                .isPresent())
                 .keySet());
         before.fill().ifPresent(running -> {
             running.quiet().forEach(store -> uncorrected.addAll(outputsOf(store)));

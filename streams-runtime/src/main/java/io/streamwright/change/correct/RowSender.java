@@ -89,6 +89,7 @@ final class RowSender implements AutoCloseable {
                 return key;
             }
         } catch (RuntimeException unreadable) {
+            nodes.classify(stream.node(), unreadable); // an outage of a schema registry says nothing about the key
             difference = Causes.message(unreadable);
         }
         leaveOut("the serde of store " + String.join(" or ", keyStores) + " does not suit some former keys of store "

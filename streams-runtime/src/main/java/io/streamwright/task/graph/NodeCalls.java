@@ -59,6 +59,11 @@ public final class NodeCalls {
         });
     }
 
+    /** Fails the transaction if the application has given a category to an error that a node's work has caught. */
+    public void classify(String node, Exception error) {
+        faults.classify(task.faultContext(node(node)), error);
+    }
+
     /** Returns how many records have left a node. */
     public long forwardedBy(String node) {
         return node(node).forwarded();

@@ -14,6 +14,7 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StateDescription;
+import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
@@ -84,6 +85,53 @@ final class CorrectedOutputsTest extends OutputsFixture {
         run(ORDERS);
 
         assertExactly("{o1=1}");
+    }
+
+    @Test
+    void keySerdeHasAnOutageDuringTheCorrections_taskWaitsAndCorrects() {
+        var failuresLeft = new AtomicInteger();
+        Serde<String> keys = Serdes.serdeFrom(Serdes.String().serializer(), (topic, key) -> {
+            if (topic.contains("counts") && failuresLeft.getAndDecrement() > 0) {
+                throw new ProducerRetriableTransactionException("the registry is down");
+            }
+            return new String(key, StandardCharsets.UTF_8);
+        });
+        View counts = (orders, others) -> orders.groupBy(
+                        (order, product) -> KeyValue.pair("p" + product, product), Grouped.as("groups"))
+                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts")
+                        .withKeySerde(keys)
+                        .withCachingDisabled())
+                .toStream()
+                .to("out");
+        restore(backupWithoutSecondOrder(counts));
+
+        deploy(build(counts));
+        failuresLeft.set(3);
+        warnings.addAll(
+                Warnings.of(CorrectionFeed.class, () -> app.runUntil("the outputs are corrected", this::isCorrected)));
+
+        assertThat(failuresLeft).hasValueLessThanOrEqualTo(0);
+        assertExactly("{p1=1}");
+    }
+
+    @Test
+    void restoreGoesForwardOverATableWithoutAStore_namesItsOutput() {
+        var builder = new StreamsBuilder();
+        builder.table("others", Materialized.as("others"));
+        builder.<String, Long>table("orders").toStream().to("out");
+        Topology topology = builder.build();
+        write("orders", "o1=1");
+        run(topology);
+        Savepoint older = save();
+        write("orders", "o1=2");
+        run(topology);
+        Savepoint newer = save();
+        restore(older);
+        assertThat(warnings).isEmpty();
+
+        restore(newer);
+
+        assertThat(warnings).singleElement().asString().contains("output out is not corrected", "has no store");
     }
 
     @Test
