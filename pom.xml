@@ -48,7 +48,7 @@
     </modules>
 
     <properties>
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Set on the command line to leave tests out; named here so that other plugins can read it. -->
         <maven.test.skip>false</maven.test.skip>
@@ -56,40 +56,40 @@
         <javadoc.phase>install</javadoc.phase>
 
         <kafka.version>4.4.0</kafka.version>
-        <rocksdb.version>10.10.1.1</rocksdb.version>
+        <rocksdb.version>11.14.0</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <guava.version>33.8.0-jre</guava.version>
-        <jackson.version>2.21.7</jackson.version>
+        <jackson.version>2.23.1</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
-        <sqlite.version>3.53.4.0</sqlite.version>
-        <postgresql.version>42.7.13</postgresql.version>
-        <mariadb.version>3.5.11</mariadb.version>
+        <sqlite.version>3.55.0.0</sqlite.version>
+        <postgresql.version>42.7.15</postgresql.version>
+        <mariadb.version>4.0.0</mariadb.version>
         <hikari.version>7.1.0</hikari.version>
-        <aws.version>2.59.7</aws.version>
-        <micrometer.version>1.16.9</micrometer.version>
-        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <aws.version>2.61.10</aws.version>
+        <micrometer.version>1.18.1</micrometer.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
         <opentelemetry.agent.version>2.34.0</opentelemetry.agent.version>
 
         <!-- The inspector's libraries. -->
         <elk.version>0.12.1</elk.version>
         <prometheus.version>1.10.0</prometheus.version>
         <uplot.version>1.6.30</uplot.version>
-        <xbase.version>2.36.0</xbase.version>
+        <xbase.version>2.45.0</xbase.version>
 
         <!-- The oldest versions that an application's BOM may choose; see docs/start/environments.md. -->
         <kafka.oldest.version>3.9.1</kafka.oldest.version>
         <guava.oldest.version>30.1-jre</guava.oldest.version>
         <slf4j.oldest.version>1.7.36</slf4j.oldest.version>
 
-        <junit.version>5.14.4</junit.version>
+        <junit.version>6.1.3</junit.version>
+        <!-- From 1.10 on, jqwik has a clause that restricts who may use it. -->
         <jqwik.version>1.9.3</jqwik.version>
         <assertj.version>3.27.7</assertj.version>
-        <awaitility.version>4.3.0</awaitility.version>
-        <archunit.version>1.5.0</archunit.version>
+        <awaitility.version>4.4.1</awaitility.version>
+        <archunit.version>1.5.1</archunit.version>
 
-        <!-- The last Error Prone that runs on Java 17. -->
-        <errorprone.version>2.42.0</errorprone.version>
-        <nullaway.version>0.13.1</nullaway.version>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <!-- Disabled checks:
              ArrayRecordComponent: bytes of records and batches travel as arrays; they are handed over, never compared.
              CanIgnoreReturnValueSuggester: what is configured by chained calls returns itself, without an annotation.
@@ -184,7 +184,7 @@
             </dependency>
             <dependency>
                 <groupId>com.tngtech.archunit</groupId>
-                <artifactId>archunit-junit5</artifactId>
+                <artifactId>archunit-junit6</artifactId>
                 <version>${archunit.version}</version>
             </dependency>
             <dependency>
@@ -236,7 +236,7 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-resources-plugin</artifactId>
-                    <version>3.4.0</version>
+                    <version>3.5.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-jar-plugin</artifactId>
@@ -244,15 +244,15 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-install-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-deploy-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-site-plugin</artifactId>
-                    <version>3.21.0</version>
+                    <version>3.22.0</version>
                 </plugin>
                 <plugin>
                     <artifactId>maven-dependency-plugin</artifactId>
@@ -260,7 +260,7 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-source-plugin</artifactId>
-                    <version>3.4.0</version>
+                    <version>3.5.0</version>
                     <executions>
                         <execution>
                             <id>attach-sources</id>
@@ -297,7 +297,7 @@
                 <plugin>
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>flatten-maven-plugin</artifactId>
-                    <version>1.8.0</version>
+                    <version>1.10.2</version>
                     <configuration>
                         <flattenMode>ossrh</flattenMode>
                         <updatePomFile>true</updatePomFile>
@@ -348,7 +348,7 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <version>3.5.6</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <argLine>${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
@@ -364,7 +364,7 @@
                 <!-- Tags select its tests, not class names, so that one class can have tests in both tiers. -->
                 <plugin>
                     <artifactId>maven-failsafe-plugin</artifactId>
-                    <version>3.5.6</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <argLine>${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
@@ -389,12 +389,12 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-enforcer-plugin</artifactId>
-                    <version>3.7.0</version>
+                    <version>3.8.0</version>
                 </plugin>
                 <plugin>
                     <groupId>com.diffplug.spotless</groupId>
                     <artifactId>spotless-maven-plugin</artifactId>
-                    <version>3.11.0</version>
+                    <version>3.12.0</version>
                     <configuration>
                         <java>
                             <!-- It also removes unused imports. -->
@@ -439,12 +439,12 @@
                         <configuration>
                             <rules>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
-                                    <message>Streamwright needs a JDK 17 or later: point JAVA_HOME to one.</message>
+                                    <version>[25,)</version>
+                                    <message>Streamwright needs a JDK 25 or later: point JAVA_HOME to one.</message>
                                 </requireJavaVersion>
                                 <requireMavenVersion>
-                                    <version>[3.8,)</version>
-                                    <message>Streamwright is built with Maven 3.8 or later.</message>
+                                    <version>[3.10,)</version>
+                                    <message>Streamwright is built with Maven 3.10 or later.</message>
                                 </requireMavenVersion>
                             </rules>
                         </configuration>
@@ -569,7 +569,7 @@
                 </dependency>
             </dependencies>
         </profile>
-        <!-- Fatal warnings, Error Prone, NullAway and the format check, on JDK 17. It has a directory of its own, so that it
+        <!-- Fatal warnings, Error Prone, NullAway and the format check. It has a directory of its own, so that it
              never takes a class that was compiled without the checks. -->
         <profile>
             <id>checked</id>

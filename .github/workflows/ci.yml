@@ -23,13 +23,20 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless procps
-      - uses: actions/checkout@v4
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git procps
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: test-reports
           path: '**/target/**/*-reports'
@@ -40,24 +47,22 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {os: ubuntu-latest, java: 21}
-          - {os: ubuntu-latest, java: 25}
-          - {os: macos-latest, java: 21}
-          # The last JDK whose default charset is not UTF-8 there.
-          - {os: windows-latest, java: 17}
+        os: [macos-latest, windows-latest]
     defaults:
       run:
         # Git Bash on Windows.
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: examples/run word-count
       - if: ${{ !cancelled() }}
         run: mvn -B test

@@ -14,7 +14,7 @@ jobs:
     outputs:
       steps: ${{ steps.list.outputs.steps }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - id: list
@@ -37,11 +37,18 @@ jobs:
     steps:
       - run: >-
           apt-get update -qq && apt-get install -y -qq --no-install-recommends
-          ca-certificates git gnupg maven openjdk-17-jdk-headless procps sqlite3
-      - uses: actions/checkout@v4
+          ca-certificates git gnupg procps sqlite3
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the upgrade builds the last release
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: git config --system --add safe.directory '*' && .ci/install
       - if: matrix.step == 's3'
         uses: mamba-org/setup-micromamba@v2
@@ -56,7 +63,7 @@ jobs:
       - name: No step may be skipped here
         run: if grep skipped target/long/results.txt; then exit 1; fi
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: test-reports-${{ matrix.step }}
           path: |

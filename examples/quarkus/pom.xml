@@ -5,9 +5,9 @@
     <artifactId>score-resource</artifactId>
     <version>1.0</version>
     <properties>
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        <quarkus.version>3.33.2</quarkus.version>
+        <quarkus.version>3.34.3</quarkus.version>
     </properties>
     <dependencyManagement>
         <dependencies>

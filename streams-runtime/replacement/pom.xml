@@ -27,7 +27,7 @@
     </modules>
 
     <properties>
-        <asm.version>9.9.1</asm.version>
+        <asm.version>9.11.1</asm.version>
         <!-- These modules' tests need the finished jars, so Surefire runs them all in the integration-test phase. -->
         <groups>any() | none()</groups>
         <skipITs>true</skipITs>

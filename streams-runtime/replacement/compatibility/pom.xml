@@ -56,7 +56,7 @@
         <dependency>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -120,12 +120,12 @@
                                 <artifactItem>
                                     <groupId>org.springframework.kafka</groupId>
                                     <artifactId>spring-kafka</artifactId>
-                                    <version>4.2.0</version>
+                                    <version>4.2.1</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.springframework.cloud</groupId>
                                     <artifactId>spring-cloud-stream-binder-kafka-streams</artifactId>
-                                    <version>5.1.0</version>
+                                    <version>5.1.1</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>io.micrometer</groupId>
@@ -140,7 +140,7 @@
                                 <artifactItem>
                                     <groupId>io.quarkus</groupId>
                                     <artifactId>quarkus-kafka-streams</artifactId>
-                                    <version>3.33.2</version>
+                                    <version>3.34.3</version>
                                 </artifactItem>
                             </artifactItems>
                         </configuration>

@@ -16,7 +16,7 @@
     <properties>
         <!-- The last version whose integration tests are published. -->
         <kafka.version>4.3.1</kafka.version>
-        <log4j.version>2.25.4</log4j.version>
+        <log4j.version>2.26.1</log4j.version>
         <skipTests>true</skipTests>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -94,7 +94,7 @@
         <dependency>
             <groupId>org.mockito</groupId>
             <artifactId>mockito-junit-jupiter</artifactId>
-            <version>5.20.0</version>
+            <version>5.25.0</version>
         </dependency>
         <dependency>
             <groupId>org.apache.logging.log4j</groupId>

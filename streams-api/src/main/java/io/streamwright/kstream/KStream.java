@@ -297,8 +297,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that blocks. Each call has a thread of its own, a
-     * virtual one from Java 21 on.
+     * As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that blocks. Each call has a virtual thread of its own.
      */
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
             BlockingMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {

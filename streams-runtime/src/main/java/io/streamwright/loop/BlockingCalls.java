@@ -1,7 +1,6 @@
 package io.streamwright.loop;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,19 +25,6 @@ public final class BlockingCalls implements Executor, AutoCloseable {
                     thread.setDaemon(true);
                     return thread;
                 });
-    }
-
-    /** Returns an executor with a virtual thread for each call, or a pool before Java 21. Neither keeps idle threads for long. */
-    public static Executor onVirtualThreads(String name) {
-        if (Runtime.version().feature() < 21) {
-            return new BlockingCalls(name);
-        }
-        try {
-            return (Executor)
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Java " + Runtime.version() + " has no virtual threads", e);
-        }
     }
 
     /**

@@ -116,8 +116,7 @@ final class SlowCallsTest {
         builder.<String, String>stream(in)
                 .mapValuesBlocking(
                         (key, value) -> {
-                            assertThat(Thread.currentThread().toString())
-                                    .startsWith(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");
+                            assertThat(Thread.currentThread().toString()).startsWith("VirtualThread");
                             most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
                             full.countDown();
                             full.await();

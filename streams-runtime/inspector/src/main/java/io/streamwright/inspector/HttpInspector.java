@@ -129,5 +129,6 @@ final class HttpInspector implements Inspector {
         sampler.shutdown();
         routes.close();
         queries.ifPresent(QueryEndpoint::close);
+        peers.ifPresent(QueryClient::close);
     }
 }

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Sends routed queries to the {@link QueryEndpoint}s of other instances, without proxies or redirects.
  *
- * <p>Thread-safe. Java 17 cannot close an HTTP client: its daemon threads end when it has been garbage collected.
+ * <p>Thread-safe.
  */
-final class QueryClient {
+final class QueryClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /** Ends the wait on a dead connection, so that the query is retried on another. */
@@ -72,5 +72,11 @@ final class QueryClient {
                     + ", and check its " + StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG);
         }
         return message;
+    }
+
+    /** Fails the queries that are under way, and ends the client's connections and threads. */
+    @Override
+    public void close() {
+        http.shutdownNow();
     }
 }

@@ -8,10 +8,13 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
@@ -29,8 +32,22 @@ final class QueryEndpointTest {
 
     private static String query(InspectedApp to, QuerySignatures signatures) {
         String host = "127.0.0.1:" + to.app.inspectorAddress().orElseThrow().getPort();
-        return new String(
-                new QueryClient(signatures).send(host, OF_A_LATER_VERSION).join(), UTF_8);
+        try (var client = new QueryClient(signatures)) {
+            return new String(client.send(host, OF_A_LATER_VERSION).join(), UTF_8);
+        }
+    }
+
+    @Test
+    void clientIsClosed_queryThatIsUnderWayFails() throws Exception {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            var client = new QueryClient(SIGNATURES);
+            CompletableFuture<byte[]> response = client.send("127.0.0.1:" + silent.getLocalPort(), OF_A_LATER_VERSION);
+            try (var _ = silent.accept()) {
+                client.close();
+
+                assertThatThrownBy(response::join).cause().isNotInstanceOf(HttpTimeoutException.class);
+            }
+        }
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.streamwright.store.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.streamwright.loop.ManualClock;
 import io.streamwright.loop.MemoryBudget;
@@ -17,8 +16,6 @@ final class FreedMemoryTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void containerIsFull_trimsOncePerInterval() {
-        assumeTrue(
-                Runtime.version().compareTo(Runtime.Version.parse("17.0.9")) >= 0, "an older JVM may lack the command");
         FreedMemory memory = within(OptionalLong.of(1 << 20));
 
         assertThat(memory.returnIfNeeded()).isTrue();
