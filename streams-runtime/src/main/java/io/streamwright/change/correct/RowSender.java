@@ -62,13 +62,15 @@ final class RowSender implements AutoCloseable {
 
     /** Handles a key as one unit of work. */
     void correct(StaleKey stale) {
-
         long timestamp = Longs.max(0, stale.timestamp(), presentMs(task));
-        nodes.runUnit(
+        boolean isDone = nodes.runUnit(
                 stream.node(),
                 List.of(part.output(), Bytes.wrap(stale.key())),
                 new HeldResult(stale.key(), stale.key(), null, timestamp, stale.headers(), Optional.empty()),
                 () -> keyOf(stale).filter(key -> !isAsBefore(key, stale)).ifPresent(key -> send(key, timestamp)));
+        if (!isDone) {
+            leaveOut("an exception handler has skipped some");
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.SkipImpact;
 import io.streamwright.topology.HeldResult;
@@ -39,13 +40,15 @@ public final class NodeCalls {
     }
 
     /**
-     * Runs a unit of work on a stored row, which its dead letter shows.
+     * Runs a unit of work on a stored row, which its dead letter shows. Returns false if a handler has skipped any of it.
      *
      * @param id tells it from the node's other units, also after a rewind
      */
-    public void runUnit(String node, Object id, HeldResult row, Runnable work) {
+    public boolean runUnit(String node, Object id, HeldResult row, Runnable work) {
+        FaultCounts before = faults.counts();
         steps.run(new OperatorWork.Step(id, row.timestamp(), null, null, work, null, null, () -> row), node(node));
         task.cursor().moveTo(null);
+        return faults.counts().equals(before);
     }
 
     /** Runs work of a node that needs no undoing. Returns its failure, which reaches no exception handler. */

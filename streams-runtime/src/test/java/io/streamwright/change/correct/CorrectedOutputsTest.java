@@ -14,6 +14,8 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.control.StateDescription;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Grouped;
@@ -54,6 +56,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -112,6 +115,41 @@ final class CorrectedOutputsTest extends OutputsFixture {
 
         assertThat(failuresLeft).hasValueLessThanOrEqualTo(0);
         assertExactly("{p1=1}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"read,step", "read,record", "write,step", "write,record"})
+    void handlerSkipsACorrection_outputIsLeftToAMend(String fault, String scope) {
+        app.changeSetting("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class);
+        app.changeSetting("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
+        app.changeSetting("errors.skip.scope", scope);
+        var present = new AtomicReference<>("none");
+        Serde<Long> values = Serdes.serdeFrom(
+                (topic, value) -> {
+                    if (topic.equals("out") && present.get().equals("write")) {
+                        throw new IllegalStateException("the registry is down");
+                    }
+                    return Serdes.Long().serializer().serialize(topic, value);
+                },
+                (topic, value) -> {
+                    if (topic.contains("counts") && present.get().equals("read")) {
+                        throw new IllegalStateException("the registry is down");
+                    }
+                    return Serdes.Long().deserializer().deserialize(topic, value);
+                });
+        View counts = (orders, others) -> orders.groupBy(
+                        (order, product) -> KeyValue.pair("all", product), Grouped.as("groups"))
+                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts")
+                        .withValueSerde(values))
+                .toStream()
+                .to("out");
+        restore(backupWithoutSecondOrder(counts));
+        present.set(fault);
+
+        note(Warnings.of(CorrectionFeed.class, () -> run(counts)));
+
+        assertThat(table()).hasToString("{all=2}");
+        assertAsksForMend();
     }
 
     @Test
