@@ -178,9 +178,17 @@ final class Reset {
                     writer,
                     membership,
                     rewind,
-                    options.internalTopics().map(this::recordWithout).orElse(Deployment.EMPTY),
+                    options.internalTopics().map(this::recordWithout).orElseGet(this::recordOfNothing),
                     Maps.transformValues(offsets, OffsetAndMetadata::new));
         }
+    }
+
+    /** Returns the record after a full reset. The next start takes each output of a table for new, and asks to mend one that has records. */
+    private Deployment recordOfNothing() {
+        Deployment before = inventory.deployment();
+        return before.outputs().isEmpty() && before.outputNames().isEmpty()
+                ? Deployment.EMPTY
+                : Deployment.EMPTY.withOutputs(Map.of());
     }
 
     /** Returns the record after a partial reset. The next start checks the stores that stay as before, and takes the others for new. */

@@ -31,6 +31,9 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
+import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.TestRecord;
@@ -116,6 +119,21 @@ final class OutputMendTest extends OutputsFixture {
         run(ORDERS);
 
         assertExactly("{a=1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void fullReset_nextStartAsksForAMend(int resets) {
+        run(ORDERS, "a=1");
+        for (int done = 0; done < resets; done++) {
+            ApplicationReset reset =
+                    ApplicationReset.of(app.settingsOfTools()).readingAllInputs(StartingPoint.latest());
+            DisturbedReset.run(reset, app.settingsOfTools(), app.logOfTools(), false);
+        }
+
+        run(ORDERS, "b=2");
+
+        assertAsksForMend();
     }
 
     @Test
