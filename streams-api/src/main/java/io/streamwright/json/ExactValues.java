@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.ArrayType;
+import com.google.common.collect.Range;
 import com.google.common.primitives.Primitives;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -38,6 +39,9 @@ final class ExactValues extends BeanDeserializerModifier {
             Double.class,
             BigDecimal.class,
             Boolean.class);
+    private static final Set<Class<?>> LONGS = Set.of(Long.class, AtomicLong.class);
+    private static final Range<BigDecimal> RANGE_OF_LONG =
+            Range.closed(BigDecimal.valueOf(Long.MIN_VALUE), BigDecimal.valueOf(Long.MAX_VALUE));
 
     @Override
     public JsonDeserializer<?> modifyDeserializer(
@@ -73,10 +77,13 @@ final class ExactValues extends BeanDeserializerModifier {
             Number rounded = type == Float.class ? (Number) value.getFloatValue() : (Number) value.getDoubleValue();
             return Double.isFinite(rounded.doubleValue()) && (!isInteger || keepsDigits(value.getText(), rounded));
         }
-        boolean isWhole = isInteger
-                || type == BigDecimal.class
-                || value.getDecimalValue().stripTrailingZeros().scale() <= 0;
+        boolean isWhole = isInteger || type == BigDecimal.class || isWhole(value.getDecimalValue(), type);
         return isWhole && (type != Byte.class || value.getIntValue() <= Byte.MAX_VALUE);
+    }
+
+    /** Jackson would check the range of a long only after rounding to a double. */
+    private static boolean isWhole(BigDecimal number, Class<?> type) {
+        return number.stripTrailingZeros().scale() <= 0 && (!LONGS.contains(type) || RANGE_OF_LONG.contains(number));
     }
 
     /** Returns whether an integer is the exact value of a floating-point number, or the way that number is printed. */
@@ -84,6 +91,23 @@ final class ExactValues extends BeanDeserializerModifier {
         BigDecimal written = new BigDecimal(integer);
         return written.compareTo(new BigDecimal(rounded.doubleValue())) == 0
                 || written.compareTo(new BigDecimal(rounded.toString())) == 0;
+    }
+
+    /** Keeps all digits of a checked long that is written with a fraction or an exponent, which Jackson would round to a double. */
+    private static class ExactLongs extends JsonParserDelegate {
+        ExactLongs(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public long getLongValue() throws IOException {
+            return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? getDecimalValue().longValueExact() : super.getLongValue();
+        }
+
+        @Override
+        public long getValueAsLong() throws IOException {
+            return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? getLongValue() : super.getValueAsLong();
+        }
     }
 
     private static final class Checked extends DelegatingDeserializer {
@@ -107,9 +131,10 @@ final class ExactValues extends BeanDeserializerModifier {
         public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             if (!isArray) {
                 check(parser);
-                return super.deserialize(parser, context);
+                return super.deserialize(
+                        parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? new ExactLongs(parser) : parser, context);
             }
-            JsonParser elements = new JsonParserDelegate(parser) {
+            JsonParser elements = new ExactLongs(parser) {
                 @Override
                 public @Nullable JsonToken nextToken() throws IOException {
                     JsonToken token = super.nextToken();

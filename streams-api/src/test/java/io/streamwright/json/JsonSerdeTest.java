@@ -14,6 +14,7 @@ import io.streamwright.errors.UnusableSerdeException;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,8 @@ final class JsonSerdeTest {
                 "'l':' '",
                 "'l':'null'",
                 "'l':1e30",
+                "'l':9223372036854775808.0",
+                "'l':-9223372036854775809.0",
                 "'l':'12.99'",
                 "'boxed':0.5",
                 "'boxed':''",
@@ -122,6 +125,17 @@ final class JsonSerdeTest {
 
         assertThat(List.of(read.l, read.boxed, read.d, read.yes, read.array[0], read.b))
                 .containsExactly(9007199254740993L, 12, 3.0, true, 12L, (byte) -3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {9007199254740993L, -9007199254740993L, Long.MAX_VALUE, Long.MIN_VALUE})
+    void longWithAFractionOfZero_keepsAllDigits(long value) {
+        String json = value + ".0";
+
+        assertThat(read(new JsonSerde<>(Long.class), json)).isEqualTo(value);
+        assertThat(read(new JsonSerde<>(AtomicLong.class), json)).hasValue(value);
+        assertThat(read(new JsonSerde<>(BigInteger.class), json)).isEqualTo(value);
+        assertThat(read(new JsonSerde<>(long[].class), "[" + json + "]")).containsExactly(value);
     }
 
     @Test
