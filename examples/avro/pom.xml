@@ -15,6 +15,7 @@
     <name>Streamwright: example with Avro and a schema registry</name>
 
     <properties>
+        <!-- The tests cover what version 2 does to keys, such as a serializer that keeps its first id. -->
         <apicurio.version>2.6.13.Final</apicurio.version>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -17,6 +17,7 @@
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- The newest Flink for which there is a Kafka connector. -->
         <flink.version>2.2.1</flink.version>
         <kafka-streams.sources>${project.build.directory}/generated-sources/kafka-streams</kafka-streams.sources>
     </properties>

@@ -913,6 +913,7 @@ public class StreamsConfig extends AbstractConfig {
      * @param doLog whether to write all settings to the log
      * @throws ConfigException if a setting is missing or invalid, or conflicts with another
      */
+    @SuppressWarnings("this-escape") // it only reads settings, which are complete by then
     protected StreamsConfig(Map<?, ?> props, boolean doLog) {
         this(RawSettings.of(props), doLog, Set.of());
         var unknown = new UnknownSettings(StreamsConfigDef.names());

@@ -1,5 +1,6 @@
 package io.streamwright.examples;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.streamwright.cli.launch.StandardStreams;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ public record Console(Path home, boolean terminal, boolean redirected, StandardS
     }
 
     /** Prints a line, formatted as by {@link String#format} in the root locale. */
+    @FormatMethod
     public void printLine(String format, Object... values) {
         out().println(String.format(Locale.ROOT, format, values));
         out().flush();

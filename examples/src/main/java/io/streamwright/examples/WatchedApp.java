@@ -67,7 +67,7 @@ public final class WatchedApp implements AutoCloseable {
      * @throws StreamsException if the application fails
      */
     public void finish(String activity) throws InterruptedException {
-        var unused = finish(activity, () -> false);
+        var _ = finish(activity, () -> false);
     }
 
     /**

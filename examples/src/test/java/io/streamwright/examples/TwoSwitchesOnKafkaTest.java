@@ -124,7 +124,7 @@ final class TwoSwitchesOnKafkaTest {
     private void order(KafkaProducer<String, String> writer, int count) {
         for (int index = 0; index < count; index++) {
             int order = orders.getAndIncrement();
-            var unused = writer.send(new ProducerRecord<>("orders", Integer.toString(order), customerOf(order)));
+            var _ = writer.send(new ProducerRecord<>("orders", Integer.toString(order), customerOf(order)));
         }
         writer.flush();
     }

@@ -392,21 +392,25 @@ final class Lowering implements PlanNode.Cases {
         Serde<?> value = node.serdes().value();
         Serializer<?> serializer = serializer(value);
         Deserializer<?> deserializer = deserializer(value);
-        if (node.payload() == Repartition.Payload.CHANGES) {
-            serializer = new ChangeSerializer<>(topic.name(), serializer);
-            deserializer = new ChangeDeserializer<>(topic.name(), deserializer);
-        } else if (node.payload() == Repartition.Payload.COMBINED) {
-            Aggregation reader = (Aggregation) plan.childrenOf(node.id()).get(0);
-            Combining combining = reader.combining().orElseThrow();
-            var values = new CombinedValues(topic.name(), reader.store().storeName(), value, combining.aggregates());
-            String name = reader.name() + "-combine";
-            graph.addProcessor(
-                    name, CombineRecords.with(combining.combiner(), combining.windows(), key, values), parents);
-            parents = List.of(name);
-            serializer = values;
-            deserializer = values;
-        } else if (node.payload() == Repartition.Payload.FOR_SINK) {
-            parents = sinks.addFeed(node);
+        switch (node.payload()) {
+            case CHANGES -> {
+                serializer = new ChangeSerializer<>(topic.name(), serializer);
+                deserializer = new ChangeDeserializer<>(topic.name(), deserializer);
+            }
+            case COMBINED -> {
+                Aggregation reader = (Aggregation) plan.childrenOf(node.id()).get(0);
+                Combining combining = reader.combining().orElseThrow();
+                var values =
+                        new CombinedValues(topic.name(), reader.store().storeName(), value, combining.aggregates());
+                String name = reader.name() + "-combine";
+                graph.addProcessor(
+                        name, CombineRecords.with(combining.combiner(), combining.windows(), key, values), parents);
+                parents = List.of(name);
+                serializer = values;
+                deserializer = values;
+            }
+            case FOR_SINK -> parents = sinks.addFeed(node);
+            case STREAM, STREAM_WITH_NULL_KEYS, STREAM_AS_ASKED -> {}
         }
         graph.addSink(new SinkNode(
                 node.route().sink(),

@@ -505,6 +505,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         return after(step, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
     }
 
+    @SuppressWarnings("ReferenceEquality") // each task needs an instance of its own
     private static void checkSupplier(Supplier<?> supplier) {
         if (requireNonNull(
                         requireNonNull(supplier, "processor supplier cannot be null")

@@ -53,7 +53,7 @@ public final class ActivePlacement {
             ProcessId best = loads.processes().stream()
                     .min(Comparator.<ProcessId>comparingLong(process -> affinity.distance(task, process))
                             .thenComparing(loads.byLoad())
-                            .thenComparing(process -> alike(task, process))
+                            .thenComparingInt(process -> alike(task, process))
                             .thenComparing(Comparator.naturalOrder()))
                     .orElseThrow();
             keep(task, best);
@@ -74,8 +74,8 @@ public final class ActivePlacement {
                             .filter(allowed::contains)
                             .flatMap(task -> idlest.stream().map(to -> new Move(task, from, to))))
                     .min(Comparator.<Move>comparingLong(this::loss)
-                            .thenComparing(candidate -> affinity.distance(candidate.task, candidate.to))
-                            .thenComparing(candidate ->
+                            .thenComparingLong(candidate -> affinity.distance(candidate.task, candidate.to))
+                            .thenComparingInt(candidate ->
                                     alike(candidate.task, candidate.to) - alike(candidate.task, candidate.from))
                             .thenComparing(Move::task)
                             .thenComparing(Move::to))

@@ -59,7 +59,7 @@ public final class QueryableStoreTypes {
     /**
      * The base class of the built-in queryable store types, which accepts any store that implements a given interface.
      */
-    private abstract static class Matcher<T> implements QueryableStoreType<T> {
+    abstract static class Matcher<T> implements QueryableStoreType<T> {
 
         private final Class<?> accepted;
 

@@ -48,6 +48,7 @@ public record CallSite(String call, String place) {
                 + second.map(site -> "; added again by " + site).orElse("");
     }
 
+    @SuppressWarnings("ReferenceEquality") // a class loader has only its identity
     private static boolean isLibrary(Class<?> type) {
         Class<?> outermost = type.getNestHost();
         return CLASSES.contains(outermost.getName())

@@ -135,7 +135,7 @@ public record Diagram(List<Group> groups, List<Box> topics, List<Arrow> arrows) 
 
         private Box topic(TopicRef topic) {
             Kind kind = topic.internal() ? Kind.INTERNAL_TOPIC : Kind.TOPIC;
-            return namedTopics.computeIfAbsent(topic, unused -> box(topics, kind, topic.name(), Optional.empty()));
+            return namedTopics.computeIfAbsent(topic, _ -> box(topics, kind, topic.name(), Optional.empty()));
         }
 
         private Box box(List<Box> owner, Kind kind, String name, Optional<CallSite> site) {

@@ -34,8 +34,8 @@ final class NodeGroups {
         nodes.forEach(node -> links.addNode(node.name()));
         nodes.forEach(node -> node.parents().forEach(parent -> links.putEdge(parent, node.name())));
         Map<String, String> firstUser = new HashMap<>();
-        storesOf.forEach((processor, stores) -> stores.forEach(
-                store -> links.putEdge(firstUser.computeIfAbsent(store, unused -> processor), processor)));
+        storesOf.forEach((processor, stores) ->
+                stores.forEach(store -> links.putEdge(firstUser.computeIfAbsent(store, _ -> processor), processor)));
         List<List<TopologyNode>> groups = new ArrayList<>();
         Set<String> placed = new HashSet<>();
         for (TopologyNode first : nodes) {

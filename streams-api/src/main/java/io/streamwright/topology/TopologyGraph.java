@@ -353,6 +353,7 @@ public final class TopologyGraph {
         return object.getClass().getName().startsWith("io.streamwright.dsl.");
     }
 
+    @SuppressWarnings("ReferenceEquality") // each task needs an instance of its own
     private static void checkSupplier(String name, Supplier<?> supplier) {
         if (requireNonNull(supplier, "processor supplier cannot be null").get() == supplier.get()) {
             throw new IllegalArgumentException(

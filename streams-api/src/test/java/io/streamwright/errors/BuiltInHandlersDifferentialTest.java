@@ -48,7 +48,7 @@ final class BuiltInHandlersDifferentialTest {
      *
      * @param name for the reports
      */
-    private record Pair(String name, Configured theirs, Configured ours) {
+    record Pair(String name, Configured theirs, Configured ours) {
         @Override
         public String toString() {
             return name;

@@ -5,6 +5,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -179,7 +180,7 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
         if (nextRebalances.isEmpty()) {
             standby.keySet().stream().findFirst().ifPresent(first -> nextRebalances.put(first, wait));
         }
-        return nextRebalances;
+        return Collections.unmodifiableMap(nextRebalances);
     }
 
     /**

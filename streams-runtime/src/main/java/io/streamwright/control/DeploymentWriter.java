@@ -91,7 +91,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
 
     /** Ends the last transaction of an instance, and waits until readers see its outcome. */
     public void fence() {
-        var unused = afterFencing(Set.of(), writer -> true);
+        var _ = afterFencing(Set.of(), writer -> true);
     }
 
     /**
@@ -104,7 +104,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     private void commit(Supplier<List<Entry>> decision) {
-        var unused = afterFencing(Set.of(), writer -> commit(writer, decision.get(), any -> {}));
+        var _ = afterFencing(Set.of(), writer -> commit(writer, decision.get(), any -> {}));
     }
 
     private CommitResult commit(
@@ -156,7 +156,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
         /** Commits a change of the record together with other records. */
         public void commit(UnaryOperator<Deployment> change, Consumer<TransactionalWriter> records) {
             Deployment next = change.apply(recorded);
-            var unused = owner.commit(writer, recorded.changesTo(next), records);
+            var _ = owner.commit(writer, recorded.changesTo(next), records);
             recorded = next;
         }
     }

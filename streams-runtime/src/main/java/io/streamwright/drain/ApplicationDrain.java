@@ -123,7 +123,7 @@ public final class ApplicationDrain {
 
     private static boolean isDrained(ApplicationLog application, RunningInstances instances) {
         imageOf(application); // the writer would fence a running switch
-        var unused = instances.writer(); // decides the last transaction of a command that was killed
+        var _ = instances.writer(); // decides the last transaction of a command that was killed
         return imageOf(application).drain().isPresent();
     }
 

@@ -237,6 +237,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     }
 
     /** Aborts the transaction so that the writer stays usable, and returns the failure. */
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private KafkaException abortAfter(KafkaException failure) {
         transaction.failed(failure);
         try {

@@ -21,6 +21,7 @@ public final class LastSteps {
      * @param earlier a previous failure, or null
      * @return the first failure with the others suppressed; null if there was none
      */
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     public static @Nullable RuntimeException take(List<Runnable> steps, @Nullable RuntimeException earlier) {
         RuntimeException failure = earlier;
         for (Runnable step : steps) {

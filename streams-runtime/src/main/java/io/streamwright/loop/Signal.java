@@ -10,7 +10,7 @@ public final class Signal {
     private final BlockingQueue<Boolean> raised = new ArrayBlockingQueue<>(1);
 
     public void raise() {
-        boolean unused = raised.offer(true); // false if it is raised already
+        boolean _ = raised.offer(true); // false if it is raised already
     }
 
     /** Clears the signal, and returns whether it was raised. */
@@ -21,7 +21,7 @@ public final class Signal {
     /** Waits until the signal is raised, the time has passed or the thread is interrupted, and clears all three. */
     public void await(long maxMs) {
         try {
-            Boolean unused = raised.poll(maxMs, TimeUnit.MILLISECONDS);
+            Boolean _ = raised.poll(maxMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupt) {
             LoggerFactory.getLogger(Signal.class)
                     .warn(

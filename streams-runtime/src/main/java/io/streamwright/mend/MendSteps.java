@@ -96,7 +96,7 @@ final class MendSteps implements AutoCloseable {
     }
 
     private void change(UnaryOperator<Deployment> change) {
-        var unused = repeat(() -> {
+        var _ = repeat(() -> {
             writer.update(change);
             return Optional.of(true);
         });

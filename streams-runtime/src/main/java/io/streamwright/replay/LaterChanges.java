@@ -47,7 +47,9 @@ final class LaterChanges {
             return Optional.empty();
         }
         Verdict erasure = edits.about(
-                EditMarks.EVERYWHERE, input.get().map(LogRecord::key).orElse(null), lastEdit);
+                EditMarks.EVERYWHERE,
+                input.get().flatMap(record -> Optional.ofNullable(record.key())).orElse(null),
+                lastEdit);
         if (erasure == Verdict.REPLACED) {
             return Optional.of(ReplayState.SUPERSEDED);
         }

@@ -72,6 +72,6 @@ public record ResetPlan(
     private static Stream<Map.Entry<TopicPartition, Long>> sorted(Map<TopicPartition, Long> offsets) {
         return offsets.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey(
-                        Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)));
+                        Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition)));
     }
 }

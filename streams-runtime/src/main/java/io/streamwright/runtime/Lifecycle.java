@@ -309,6 +309,7 @@ final class Lifecycle implements Supervisor {
         return uncaught.get();
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private StreamThreadExceptionResponse callHandler(RuntimeException cause) {
         StreamsUncaughtExceptionHandler current = handler;
         if (current == null) {

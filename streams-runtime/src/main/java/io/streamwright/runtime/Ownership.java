@@ -108,7 +108,7 @@ final class Ownership {
                 .thenAcceptAsync(membership::confirm, calls)
                 .handle((confirmed, wrapped) -> wrapped == null ? null : wrapped.getCause());
         if (!response.isDone()) {
-            var unused = response.thenRun(wake);
+            var _ = response.thenRun(wake);
         }
         return response;
     }

@@ -152,7 +152,7 @@ record RuntimeSettings(
 
     /** Calls a factory once, so that a class which cannot be created or configured fails before the start. */
     private static <T> Supplier<T> tried(Supplier<T> factory) {
-        var unused = factory.get();
+        var _ = factory.get();
         return factory;
     }
 

@@ -343,6 +343,7 @@ public final class SteppedApp {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
         public void shutDown(RuntimeException cause) {
             RuntimeException first = failure;
             if (first == null) {

@@ -60,6 +60,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each task commits its input offsets, store updates and output in one transaction, and resumes from its last commit
  * after a crash. Thread-safe.
  */
+@SuppressWarnings("this-escape") // the constructor only reads two fields of its superclass, by methods of this package
 public class StreamsApp extends QueryableApp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StreamsApp.class);
 

@@ -551,7 +551,7 @@ final class WorkerPool implements TaskHolder {
             move(Map.of());
             return Optional.of(Removal.ofUnstarted(name));
         }
-        Worker newest = workers.get(workers.size() - 1);
+        Worker newest = workers.getLast();
         Worker removed = newest.isCurrent() && workers.size() > 1 ? workers.get(workers.size() - 2) : newest;
         retire(removed);
         return Optional.of(

@@ -122,7 +122,7 @@ final class DraftDirectory implements AutoCloseable {
 
     /** Only its owner can read a draft. That stays so for the file, if the file system has such permissions. */
     private void moveUp(Path file) throws IOException {
-        var unused = file.toFile().setReadable(false, false) && file.toFile().setReadable(true, true);
+        var _ = file.toFile().setReadable(false, false) && file.toFile().setReadable(true, true);
         Files.move(file, target.resolve(path.relativize(file)));
     }
 

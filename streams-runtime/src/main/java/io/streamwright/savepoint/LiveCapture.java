@@ -177,7 +177,7 @@ final class LiveCapture {
         application.requireNoSwitch();
         announce();
         Found found;
-        try (Closing unused = () -> ask(Stage.ENDED)) {
+        try (Closing _ = () -> ask(Stage.ENDED)) {
             progress.accept("copying the internal topics while application " + application.id() + " runs");
             found = findCut();
         }

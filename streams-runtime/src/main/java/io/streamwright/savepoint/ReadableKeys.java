@@ -53,7 +53,7 @@ final class ReadableKeys<K> implements KeyMatch {
             if (control == null || (mayNeedServer(image, row) && mayNeedServer(control.image, control.row))) {
                 throw failure;
             }
-            var unused = read(control.image, control.row);
+            var _ = read(control.image, control.row);
         }
         try {
             return read(image, row);
@@ -79,7 +79,7 @@ final class ReadableKeys<K> implements KeyMatch {
             image.forEachRow((row, partition) -> {
                 try {
                     if (control == null && candidates++ < MAX_CANDIDATES_PER_STORE) {
-                        var unused = read(image, row);
+                        var _ = read(image, row);
                     }
                 } catch (RuntimeException e) {
                     LOG.debug("a key of {} is no control", image.name(), e);
@@ -90,8 +90,8 @@ final class ReadableKeys<K> implements KeyMatch {
 
     private Optional<K> read(StoreImage image, LogRecord row) {
         Optional<K> key = Optional.ofNullable(image.recordKeyOf(row))
-                .map(stored ->
-                        image.keys(serde, row).read(stored, image.format().keyHeadersOf(row)));
+                .flatMap(stored -> Optional.ofNullable(
+                        image.keys(serde, row).read(stored, image.format().keyHeadersOf(row))));
         if (key.isPresent()) {
             control = new Control(image, row);
         }

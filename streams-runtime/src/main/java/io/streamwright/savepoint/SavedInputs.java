@@ -186,7 +186,7 @@ final class SavedInputs {
                     .ifPresent(file ->
                             tables.add(() -> new KeyIndex(file.records(), each -> file.forEach(directory, each))));
         }
-        return tables;
+        return Collections.unmodifiableList(tables);
     }
 
     /** Returns the manifest with a topic for the former rows of each store that gets some. */

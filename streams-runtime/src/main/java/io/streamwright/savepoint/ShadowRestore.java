@@ -104,7 +104,7 @@ final class ShadowRestore {
         }
         Set<TopicPartition> deadLetters = check.application()
                 .partitionsOf(Sets.intersection(
-                        Stream.ofNullable(settings.deadLetterQueueTopic())
+                        Optional.ofNullable(settings.deadLetterQueueTopic()).stream()
                                 .flatMap(topic -> Stream.of(topic, names.copyOf(topic), savedNames.copyOf(topic)))
                                 .collect(Collectors.toSet()),
                         check.application().log().topics().names()));

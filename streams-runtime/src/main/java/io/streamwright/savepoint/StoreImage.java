@@ -146,7 +146,7 @@ record StoreImage(
                 parts.add(format.partOf(row));
             }
         });
-        return parts;
+        return Collections.unmodifiableSet(parts);
     }
 
     boolean isSelected(LogRecord row) {

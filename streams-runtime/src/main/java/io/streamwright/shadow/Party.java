@@ -117,7 +117,7 @@ final class Party implements AutoCloseable {
 
     /** Fences other commands, and returns all that they have asked for. */
     DeploymentImage claim() {
-        var unused = instances.writer();
+        var _ = instances.writer();
         settledEnds(Set.of(DeploymentTopic.nameFor(id())));
         return readImage();
     }

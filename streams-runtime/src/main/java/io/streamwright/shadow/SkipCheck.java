@@ -264,7 +264,7 @@ final class SkipCheck {
 
         Skips(Party side, Set<String> topics) {
             for (String topic : Sets.filter(topics, name -> side.sizeOf(name) > 0)) {
-                var unused = side.settledEnds(Set.of(topic));
+                var _ = side.settledEnds(Set.of(topic));
                 side.deadLettersIn(topic).forEach(this::add);
             }
             var queue = new ReplayTopic(side.id());

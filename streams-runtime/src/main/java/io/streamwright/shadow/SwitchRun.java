@@ -236,7 +236,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         catchUp();
         for (Party party : List.of(original, shadow)) {
             party.instances.ask(Requests.Stage.ANNOUNCED);
-            var unused = party.drain();
+            var _ = party.drain();
         }
         long intervalMs = Requests.lookupIntervalMs(shadow.topics());
         time.sleepMs(intervalMs + Math.min(intervalMs, MOMENT_MS));

@@ -90,7 +90,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     /** Pulls the updates for some hundred {@linkplain StoredRow#idHash hashes} into the CPU cache. */
     public void prefetch(int[] hashes) {
-        var unused = slots.prefetch(updates.arena, hashes);
+        var _ = slots.prefetch(updates.arena, hashes);
     }
 
     @Override

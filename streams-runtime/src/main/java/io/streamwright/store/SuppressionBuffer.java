@@ -349,8 +349,6 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         return spec.loggingEnabled() && !spec.inMemory();
     }
 
-    /** The input record that caused an update. */
-
     /**
      * Converts buffered updates and stream time to and from changelog records.
      *

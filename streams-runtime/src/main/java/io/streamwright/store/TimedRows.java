@@ -11,6 +11,7 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.CurrentRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +145,7 @@ final class TimedRows extends TransactionalStore {
                     .map(RowTime::timeOf)
                     .orElse(Long.MAX_VALUE);
         }
-        return keys;
+        return Collections.unmodifiableList(keys);
     }
 
     @Override

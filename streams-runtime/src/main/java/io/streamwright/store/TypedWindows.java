@@ -105,6 +105,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the same instance saves a comparison
     public StoredRow<Windowed<K>, V> write(
             Windowed<K> key, @Nullable V value, long timestamp, @Nullable StoredRow<Windowed<K>, V> previous) {
         Row.InWindow<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known : null;
@@ -249,6 +250,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return Objects.requireNonNull(layout, "layout of an open store");
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same array saves parsing it again
     final WindowHeader header(Binding<K, V> binding) {
         byte[] stored = binding.bytes().getOften(WindowHeader.KEY);
         if (stored != knownHeaderBytes) {

@@ -338,7 +338,7 @@ final class RecordPipeline implements TransactionParticipant {
         LogRecord raw = queue.nextRaw();
         Record<@Nullable Object, @Nullable Object> next = queue.take();
         context.cursor().enterRecord(queue.partition(), raw, next.timestamp());
-        var unused = context.setbacks(); // so that the search for a poison record knows this one
+        var _ = context.setbacks(); // so that the search for a poison record knows this one
         accounts.recordStarted(queue.partition(), raw.offset());
         delivery.deliver(queue, raw, next);
         accounts.recordFinished();

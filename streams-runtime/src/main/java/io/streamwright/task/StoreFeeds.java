@@ -70,6 +70,7 @@ final class StoreFeeds {
     }
 
     /** Returns whether an error of a restore came from a feed, and not from the log. */
+    @SuppressWarnings("ReferenceEquality") // it asks for that very exception
     boolean hasThrown(RuntimeException error) {
         return error == failure && LogCallFailedException.in(error) == null;
     }

@@ -359,6 +359,7 @@ public final class Task {
         return transaction.step(nowMs);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private void recover(Throwable error, String where, long nowMs) {
         LogCallFailedException call = LogCallFailedException.in(error);
         Optional<RuntimeException> restart = RestartRequests.in(error);

@@ -82,7 +82,7 @@ final class TaskFeatures implements TaskAccess {
                                 instance.searches()))));
         context.connectSink(sink);
         if (pipeline.inputs().stream().anyMatch(TaskSink::isSinkTopic)) {
-            var unused = sink.get();
+            var _ = sink.get();
         }
     }
 

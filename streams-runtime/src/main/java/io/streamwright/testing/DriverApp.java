@@ -110,6 +110,7 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private void closeAfter(Throwable cause) {
         try {
             close();

@@ -169,7 +169,7 @@ final class Faults {
             Header[] headers) {
         Set<Fault> about = new HashSet<>();
         if (timestamp >= 0 && armed.stream().anyMatch(fault -> fault.point().record() != null)) {
-            var record = new ProducerRecord<>(
+            var record = new ProducerRecord<byte[], byte[]>(
                     partition.topic(), partition.partition(), timestamp, key, value, new RecordHeaders(headers));
             armed.stream()
                     .filter(fault -> fault.point().isAbout(transactionalId, record))

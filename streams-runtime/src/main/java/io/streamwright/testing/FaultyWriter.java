@@ -264,7 +264,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
         CompletableFuture<T> future = new CompletableFuture<>();
         Ending requested = new Ending(call.kind(), future);
         ending = requested;
-        var unused = reply.whenComplete((result, failed) -> {
+        var _ = reply.whenComplete((result, failed) -> {
             if (failed == null) {
                 reply(call, requested, future, result);
             } else {
@@ -276,7 +276,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
 
     private <T extends @Nullable Object> void reply(
             Invocation call, Ending requested, CompletableFuture<T> future, T result) {
-        var unused = faults.afterReply(call).whenComplete((injected, broken) -> {
+        var _ = faults.afterReply(call).whenComplete((injected, broken) -> {
             if (broken != null) {
                 future.completeExceptionally(broken);
             } else if (injected.isPresent()) {

@@ -52,6 +52,7 @@ public abstract class MockContext implements ProcessorContext {
     private boolean committed;
 
     /** Not for other subclasses; the replacement jar has the two mock contexts in different packages. */
+    @SuppressWarnings("this-escape") // applicationId() reads only the config, which is set
     protected MockContext(Properties config, TaskId taskId, @Nullable File stateDir) {
         Properties completed = new Properties();
         completed.put(StreamsConfig.APPLICATION_ID_CONFIG, "mock-processor-context");

@@ -100,6 +100,7 @@ final class TaskOpening {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a future has only its identity
     private void open(long nowMs) {
         moveTo(OPENING);
         openings += isAbandoned ? 1 : 0;
@@ -114,7 +115,7 @@ final class TaskOpening {
         if (call.isDone()) {
             response.deliver(nowMs);
         } else {
-            var unused = call.whenComplete((offsets, error) -> events.accept(response));
+            var _ = call.whenComplete((offsets, error) -> events.accept(response));
         }
     }
 

@@ -323,10 +323,11 @@ public final class TaskTransaction {
         await(lastCommit.send(writer), this::commitCompleted, nowMs);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a future has only its identity
     private <T extends @Nullable Object> void await(CompletableFuture<T> call, Completion<T> completion, long nowMs) {
         awaited = call;
         calledAtMs = nowMs;
-        var unused = call.whenComplete((result, error) -> events.accept(completedMs -> {
+        var _ = call.whenComplete((result, error) -> events.accept(completedMs -> {
             if (call == awaited) {
                 completion.accept(result, error instanceof CompletionException ? error.getCause() : error, completedMs);
             }

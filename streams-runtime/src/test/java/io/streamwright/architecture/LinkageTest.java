@@ -31,7 +31,7 @@ final class LinkageTest {
                 if (type.getSimpleName().equals("VersionedCalls")) {
                     continue;
                 }
-                var unused = oldest.loadClass(type.getName()).getDeclaredMethods(); // runs the bytecode verifier
+                var _ = oldest.loadClass(type.getName()).getDeclaredMethods(); // runs the bytecode verifier
                 for (var literal : type.getReferencedClassObjects()) {
                     Class.forName(literal.getValue().getName(), false, oldest);
                 }

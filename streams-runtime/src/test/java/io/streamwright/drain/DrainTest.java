@@ -184,7 +184,7 @@ final class DrainTest {
     void recordGoesRoundInACycle_givesUpAndNamesTheTopic() {
         builder.stream("mid").to("mid");
         harness.write("mid", "ann", "x");
-        try (StreamsApp unused = start()) {
+        try (StreamsApp _ = start()) {
             assertThatThrownBy(() -> tool().drain(Duration.ofMinutes(5)))
                     .isInstanceOf(DrainException.class)
                     .hasMessageContainingAll("[mid]", "cycle");

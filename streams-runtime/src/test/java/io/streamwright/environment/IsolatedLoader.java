@@ -14,6 +14,7 @@ import java.util.List;
 public class IsolatedLoader extends URLClassLoader {
     private static final List<String> REPLACED = List.of("kafka-clients", "guava", "slf4j-api");
 
+    @SuppressWarnings("this-escape") // no subclass overrides addURL
     public IsolatedLoader() throws IOException {
         super(new URL[0], ClassLoader.getPlatformClassLoader());
         for (String name : REPLACED) {

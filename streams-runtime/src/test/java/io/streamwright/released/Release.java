@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ final class Release {
                 lines.add(typeName + " " + signature(member));
             }
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private static List<Member> membersOf(Class<?> type) {

@@ -53,7 +53,7 @@ final class CompressedRowsTest extends RestoreFixture {
                 new StringSerializer(),
                 new StringSerializer())) {
             for (int row = 0; row < SMALL_ROWS + rows; row++) {
-                var unused = producer.send(new ProducerRecord<>(input, "key-" + row, row < SMALL_ROWS ? FIELD : large));
+                var _ = producer.send(new ProducerRecord<>(input, "key-" + row, row < SMALL_ROWS ? FIELD : large));
             }
         }
 

@@ -77,7 +77,7 @@ class ErrorHandlerResponsesTest {
     }
 
     /** Illegal handler responses. The error's category does not allow a retry. */
-    private enum Nonsense {
+    enum Nonsense {
         NOTHING("returned null"),
         ILLEGAL("returned RETRY"),
         FAILS("not made yet"),

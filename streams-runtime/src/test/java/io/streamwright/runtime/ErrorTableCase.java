@@ -130,7 +130,7 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
         Constructor<?> constructor = Arrays.stream(type.getDeclaredConstructors())
                 .filter(candidate -> !Modifier.isPrivate(candidate.getModifiers()))
                 .min(Comparator.comparing((Constructor<?> candidate) -> !takesMessageOnly(candidate))
-                        .thenComparing(Constructor::getParameterCount))
+                        .thenComparingInt(Constructor::getParameterCount))
                 .orElseThrow(() -> new IllegalStateException("no constructor of " + type));
         constructor.setAccessible(true);
         Object[] arguments = Arrays.stream(constructor.getParameterTypes())

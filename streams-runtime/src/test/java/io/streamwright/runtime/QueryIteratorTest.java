@@ -26,7 +26,7 @@ final class QueryIteratorTest {
             harness.createTopic("in", 1);
             app.start();
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-            var unused = app.query(StateQueryRequest.inStore("rows").withQuery(RangeQuery.withNoBounds()))
+            var _ = app.query(StateQueryRequest.inStore("rows").withQuery(RangeQuery.withNoBounds()))
                     .getOnlyPartitionResult()
                     .getResult();
 

@@ -64,7 +64,7 @@ class RecordHandlerResponsesTest {
     }
 
     /** The way in which the record "bad" fails, which selects the handler. */
-    private enum Fault {
+    enum Fault {
         UNREADABLE("deserialization.exception.handler"),
         UNPROCESSABLE("processing.exception.handler"),
         UNSERIALIZABLE("production.exception.handler"),
@@ -206,7 +206,7 @@ class RecordHandlerResponsesTest {
      *
      * @param resumes whether to resume; otherwise the handler returns null
      */
-    private record ScriptedHandler(Supplier<Boolean> resumes)
+    record ScriptedHandler(Supplier<Boolean> resumes)
             implements DeserializationExceptionHandler, ProcessingExceptionHandler, ProductionExceptionHandler {
         @Override
         public DeserializationExceptionHandler.Response handleError(

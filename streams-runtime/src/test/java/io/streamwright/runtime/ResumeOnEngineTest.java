@@ -290,7 +290,7 @@ final class ResumeOnEngineTest {
         @Override
         public void init(ProcessorContext<String, String> context) {
             super.init(context);
-            var unused = context.schedule(Duration.ofMillis(1), PunctuationType.STREAM_TIME, time -> {
+            var _ = context.schedule(Duration.ofMillis(1), PunctuationType.STREAM_TIME, time -> {
                 context.forward(new Record<>("tick", "before", time));
                 if (++ticks == 2) {
                     throw new IllegalArgumentException("tick 2");
@@ -313,7 +313,7 @@ final class ResumeOnEngineTest {
         @Override
         public void init(ProcessorContext<String, String> context) {
             super.init(context);
-            var unused = context.schedule(Duration.ofMillis(1), PunctuationType.STREAM_TIME, time -> {
+            var _ = context.schedule(Duration.ofMillis(1), PunctuationType.STREAM_TIME, time -> {
                 context.forward(new Record<>("tick", ++ticks == 2 ? "boom" : "tick", time));
                 context.forward(new Record<>("tick", "after", time));
             });
@@ -330,7 +330,7 @@ final class ResumeOnEngineTest {
         @Override
         public void init(org.apache.kafka.streams.processor.api.ProcessorContext<String, String> context) {
             super.init(context);
-            var unused = context.schedule(
+            var _ = context.schedule(
                     Duration.ofMillis(1), org.apache.kafka.streams.processor.PunctuationType.STREAM_TIME, time -> {
                         context.forward(new org.apache.kafka.streams.processor.api.Record<>("tick", "before", time));
                         if (++ticks == 2) {
@@ -354,7 +354,7 @@ final class ResumeOnEngineTest {
         @Override
         public void init(org.apache.kafka.streams.processor.api.ProcessorContext<String, String> context) {
             super.init(context);
-            var unused = context.schedule(
+            var _ = context.schedule(
                     Duration.ofMillis(1), org.apache.kafka.streams.processor.PunctuationType.STREAM_TIME, time -> {
                         context.forward(new org.apache.kafka.streams.processor.api.Record<>(
                                 "tick", ++ticks == 2 ? "boom" : "tick", time));

@@ -154,7 +154,7 @@ final class SilentLookupsOnKafkaTest extends RestoreFixture {
                 .forEach(partition -> responses.put(partition, result.partitionResult(partition)));
         responses.computeIfPresent(new TopicPartition(changelog.topic(), 1), (partition, response) -> {
             var later = new KafkaFutureImpl<ListOffsetsResultInfo>();
-            var unused = response.toCompletionStage()
+            var _ = response.toCompletionStage()
                     .thenAcceptBoth(changelogOffsets, (offset, none) -> later.complete(offset));
             return later;
         });

@@ -86,7 +86,7 @@ final class ShadowOfKafkaStreamsTest {
                             new StringSerializer());
                     Closer processes = Closer.create()) {
                 IntConsumer send = row -> {
-                    var unused = producer.send(new ProducerRecord<>("in", "k" + row % 100, "row" + row));
+                    var _ = producer.send(new ProducerRecord<>("in", "k" + row % 100, "row" + row));
                 };
                 IntStream.range(0, rows).forEach(send);
                 var random = new Random(1);

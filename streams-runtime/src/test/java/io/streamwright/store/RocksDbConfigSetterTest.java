@@ -304,6 +304,7 @@ final class RocksDbConfigSetterTest {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // the setter must get the same instance
         public void close(String storeName, Options options) {
             calls.add("close " + storeName + (options == given ? " same" : " another"));
             cache.close();

@@ -128,8 +128,8 @@ final class SessionModelTest {
         @Override
         public int compareTo(Session other) {
             return Comparator.comparing(Session::key)
-                    .thenComparing(Session::end)
-                    .thenComparing(Session::start)
+                    .thenComparingLong(Session::end)
+                    .thenComparingLong(Session::start)
                     .compare(this, other);
         }
 

@@ -349,7 +349,7 @@ final class SuppressionBufferTest {
         try (TaskStores replica =
                 setup("second", true).memoryMaxBytes(memoryMaxBytes).open()) {
             for (List<LogRecord> batch : Lists.partition(changelog, 1_500)) {
-                replica.restore(STORE, batch, batch.get(batch.size() - 1).offset() + 1);
+                replica.restore(STORE, batch, batch.getLast().offset() + 1);
             }
             assertThat(buffer(replica).bytes()).isEqualTo(bytes);
             committed.drain(buffer(replica));

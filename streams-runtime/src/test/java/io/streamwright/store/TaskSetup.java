@@ -132,7 +132,7 @@ final class TaskSetup {
         Map<TopicPartition, String> names = new HashMap<>();
         stores.logged().forEach(store -> names.put(store.changelog().orElseThrow(), store.name()));
         stores.writeChanges((changelog, timestamp, key, value, headers) ->
-                next.merge(changelog, stores.position(names.get(changelog)) + 2, (offset, unused) -> offset + 1));
+                next.merge(changelog, stores.position(names.get(changelog)) + 2, (offset, _) -> offset + 1));
         return next;
     }
 }

@@ -222,7 +222,7 @@ final class VersionedKafkaComparisonTest {
             assertThat(logged.subList(0, 1)).isEqualTo(theirs);
         }
         if (outOfOrder && newest != null && !logged.isEmpty()) {
-            Logged last = logged.get(logged.size() - 1);
+            Logged last = logged.getLast();
             assertThat(last).isEqualTo(new Logged(last.key, newest.value(), newest.timestamp()));
         }
         assertThat(logged.size()).isLessThanOrEqualTo(2);

@@ -163,7 +163,7 @@ final class WindowModelTest {
             // stable: values of the same window stay in the order in which they were put
             return entries.stream()
                     .filter(entry -> isLive(entry.start) && asked.test(entry))
-                    .sorted(Comparator.comparing(Entry::key).thenComparing(Entry::start))
+                    .sorted(Comparator.comparing(Entry::key).thenComparingLong(Entry::start))
                     .toList();
         }
     }

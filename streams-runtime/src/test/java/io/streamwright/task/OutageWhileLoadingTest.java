@@ -59,14 +59,14 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     private KeyValueBytesStoreSupplier supplier = Stores.inMemoryKeyValueStore("kept");
     private String scope = StreamsConfig.ERRORS_SKIP_SCOPE_STEP;
 
-    private enum Kind {
+    enum Kind {
         GLOBAL_TABLE,
         GLOBAL_STORE,
         SOURCE_TABLE,
         READ_ONLY_STORE
     }
 
-    private enum Step {
+    enum Step {
         DESERIALIZER,
         EXTRACTOR,
         SERIALIZER,

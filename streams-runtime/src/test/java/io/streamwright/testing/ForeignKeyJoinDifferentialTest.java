@@ -50,7 +50,7 @@ final class ForeignKeyJoinDifferentialTest {
     private static final int SEEDS = 5;
 
     /** The kinds of table that are joined. */
-    private enum Shape {
+    enum Shape {
         PLAIN,
         FILTERED_LEFT,
         MAPPED_RIGHT,
@@ -66,7 +66,7 @@ final class ForeignKeyJoinDifferentialTest {
     }
 
     /** An update of a row; the value is null for a deletion. */
-    private record Step(boolean left, String key, String value, long timestamp, String header) {}
+    record Step(boolean left, String key, String value, long timestamp, String header) {}
 
     /** A record of the results. */
     private record Result(String key, String value, long timestamp, String header) {}

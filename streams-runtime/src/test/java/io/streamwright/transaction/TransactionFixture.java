@@ -163,7 +163,7 @@ abstract class TransactionFixture {
         Runnable onClose = () -> {};
 
         Map<TopicPartition, OffsetAndMetadata> last() {
-            return rewoundTo.get(rewoundTo.size() - 1);
+            return rewoundTo.getLast();
         }
 
         @Override

@@ -56,6 +56,7 @@ record Report(Console console, String failingTask, String healthyTask) {
 
     void completion(MarkerFault fault, Completion completion, Position before, Position after) {
         console.printLine(
+                "%s",
                 switch (fault) {
                     case LOST_RESPONSE -> "1. The response to a marker is lost.";
                     case RESTART -> "2. The coordinator restarts before it has recorded the responses.";

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.FormatMethod;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.replay.DeadLetter;
@@ -11,6 +12,7 @@ import io.streamwright.replay.DeadLetterQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +71,7 @@ final class LedgerAudit {
         if (database != null) {
             findings.add(audit.table(database.accounts()));
         }
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     private void readDeadLetters(String address) {
@@ -224,6 +226,7 @@ final class LedgerAudit {
         return finding(overdrawn == 0, "overdrawn accounts: %,d, apart from the issuer", overdrawn);
     }
 
+    @FormatMethod
     private static Finding finding(boolean passed, String format, Object... numbers) {
         return new Finding(passed, String.format(Locale.ROOT, format, numbers));
     }

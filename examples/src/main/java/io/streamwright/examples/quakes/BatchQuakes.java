@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.serialization.Serdes;
@@ -79,7 +80,7 @@ final class BatchQuakes {
             Swarm swarm = Swarm.NONE;
             if (before != null && quake.timeMs() - before.endMs() <= QuakesTopology.GAP.toMillis()) {
                 span = new Span(quake.region(), before.startMs(), quake.timeMs());
-                swarm = swarms.remove(before);
+                swarm = Objects.requireNonNull(swarms.remove(before));
             }
             swarms.put(span, swarm.plus(quake));
             latest.put(quake.region(), span);

@@ -57,7 +57,7 @@ final class Browser implements AutoCloseable {
     /** Loads a page, and forgets the console messages of earlier ones. */
     void open(String url) {
         driver.get("about:blank");
-        var unused = consoleErrors();
+        var _ = consoleErrors();
         driver.get(url);
     }
 

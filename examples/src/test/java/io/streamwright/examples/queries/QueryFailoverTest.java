@@ -225,7 +225,7 @@ final class QueryFailoverTest {
     }
 
     private void send(int key) {
-        var unused = producer.send(new ProducerRecord<>("in", String.valueOf(key), "")); // the audit finds a loss
+        var _ = producer.send(new ProducerRecord<>("in", String.valueOf(key), "")); // the audit finds a loss
         sent.incrementAndGet(key);
     }
 

@@ -137,7 +137,7 @@ final class ResetJobTest {
                 "--application-id a --bootstrap-server nonsense | bootstrap.servers",
                 "--application-id a --bootstrap-server memory:x --to-latest | nothing was reset",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-latest --to-offset 3 | --to-latest and --to-offset",
-                "--application-id a --bootstrap-server memory:x --input-topics t --to-datetime yesterday | 'yesterday' is not a time",
+                "--application-id a --bootstrap-server memory:x --input-topics t --to-datetime yesterday | '''yesterday'' is not a time'",
                 "--application-id a --bootstrap-server memory:x --input-topics t --by-duration 7d | such as P7D",
                 "--application-id a --bootstrap-server memory:x --input-topics t --to-offset -1 | whole number from 0",
                 "--application-id a --bootstrap-server memory:x --input-topics t | topics [t] do not exist",

@@ -51,6 +51,7 @@ public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, 
         return adding(AggregateStep.adding(reducer), role);
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V, A> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<A>> adding(
             AggregateStep<K, V, A> adding, TableRole role) {
         return () -> new AggregateStream<>(adding, role);

@@ -19,6 +19,7 @@ public final class SourceTable<K, V> extends TableProcessor<@Nullable K, @Nullab
         super(role);
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<V>> of(TableRole role) {
         return () -> new SourceTable<>(role);
     }

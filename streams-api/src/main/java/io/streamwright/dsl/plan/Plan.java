@@ -81,11 +81,11 @@ public final class Plan {
             Set<String> names =
                     new HashSet<>(sourceNames(join.left())); // only the left table is co-partitioned with the responses
             names.add(join.names().response().source());
-            return names;
+            return Collections.unmodifiableSet(names);
         }
         Set<String> names = new HashSet<>();
         node.parents().forEach(parent -> names.addAll(sourceNames(parent)));
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     /** Returns the names of the tables whose updates reach both sides of a join without passing a topic, upstream first. */

@@ -11,6 +11,7 @@ import io.streamwright.dsl.plan.Suppression;
 import io.streamwright.dsl.plan.TableJoin;
 import io.streamwright.dsl.plan.TableNode;
 import io.streamwright.dsl.settings.Materialization;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -174,7 +175,7 @@ public final class TableRoles {
         if (table instanceof Suppression) {
             lookedUp.addAll(result); // updates still cached upstream must not be visible through the suppression
         }
-        return result;
+        return Collections.unmodifiableSet(result);
     }
 
     /**

@@ -53,8 +53,7 @@ final class BrokerWarmUp {
                 producer.beginTransaction();
                 for (int index = 0; index < RECORDS_PER_TRANSACTION; index++) {
                     // A failed send fails the commit.
-                    var unused =
-                            producer.send(new ProducerRecord<>(topic, index % PARTITIONS, new byte[8], new byte[8]));
+                    var _ = producer.send(new ProducerRecord<>(topic, index % PARTITIONS, new byte[8], new byte[8]));
                 }
                 producer.sendOffsetsToTransaction(
                         Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(transactions)),

@@ -177,7 +177,7 @@ final class RestoreRun implements AutoCloseable {
                 if (!tail || rows.isInTail(row)) {
                     byte[] key = rows.key(row);
                     byte[] value = rows.value(row, tail);
-                    var unused = writer.send(new ProducerRecord<>(topic, key, value)); // a loss fails the checksum
+                    var _ = writer.send(new ProducerRecord<>(topic, key, value)); // a loss fails the checksum
 
                     if (tail == rows.isInTail(row)) {
                         checksums[KeyPartitioner.partition(key, checksums.length)] += Rows.checksum(key, value);
@@ -227,7 +227,7 @@ final class RestoreRun implements AutoCloseable {
 
     /** A request that is lost shows as a missing result. */
     private void request(int partition, byte[] key) {
-        var unused = requests.send(new ProducerRecord<>(engine + "-input", partition, key, key));
+        var _ = requests.send(new ProducerRecord<>(engine + "-input", partition, key, key));
     }
 
     private Map<Bytes, Bytes> awaitResults(int count, TrialProcess process) throws IOException {

@@ -40,7 +40,7 @@ final class CommitBatcher implements AutoCloseable {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> {
-                            var unused = Uninterruptibles.tryAcquireUninterruptibly(writing, SHUTDOWN_TIMEOUT);
+                            var _ = Uninterruptibles.tryAcquireUninterruptibly(writing, SHUTDOWN_TIMEOUT);
                         },
                         "finish-transaction"));
     }

@@ -3,6 +3,7 @@ package io.streamwright.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"ISO-8859-1", "UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
-    void configFileInACommonEncoding_isRead(String encoding, @TempDir Path directory) throws IOException {
+    void configFileInACommonEncoding_isRead(Charset encoding, @TempDir Path directory) throws IOException {
         var options = new LogOptions();
         options.configFile = Optional.of(
                 Files.write(directory.resolve("app.properties"), "client.rack=Zürich\r\n# Zürich".getBytes(encoding)));

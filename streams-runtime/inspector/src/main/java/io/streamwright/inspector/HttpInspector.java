@@ -64,7 +64,7 @@ final class HttpInspector implements Inspector {
         server.createContext("/", this::handle);
         // The server's own thread is a daemon only if a daemon starts it.
         Futures.getUnchecked(sampler.submit(server::start));
-        var unused = sampler.scheduleWithFixedDelay(
+        var _ = sampler.scheduleWithFixedDelay(
                 () -> sample(instance, history), 0, History.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

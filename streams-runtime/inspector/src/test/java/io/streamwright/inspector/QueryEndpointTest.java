@@ -39,7 +39,7 @@ final class QueryEndpointTest {
 
     @Test
     void clientIsClosed_queryThatIsUnderWayFails() throws Exception {
-        try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var client = new QueryClient(SIGNATURES);
             CompletableFuture<byte[]> response = client.send("127.0.0.1:" + silent.getLocalPort(), OF_A_LATER_VERSION);
             try (var _ = silent.accept()) {

@@ -16,6 +16,7 @@ import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,7 @@ public record OutputPath(
             steps.add(0, parents.get(0));
             parents = Iterables.getOnlyElement(topology.nodes(parents)).parents();
         }
-        return steps;
+        return Collections.unmodifiableList(steps);
     }
 
     private static boolean hasRowMethod(String node, Blueprint topology) {

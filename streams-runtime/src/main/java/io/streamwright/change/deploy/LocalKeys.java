@@ -121,7 +121,7 @@ final class LocalKeys implements KeyWatch {
         Set<Bytes> found = new TreeSet<>();
         KeyRange rest = KeyRange.ofPrefix(Bytes.wrap(new byte[1]));
         for (int step = 0; step < MAX_IDS; step++) {
-            Optional<byte[]> key = local.first().apply(rest).map(LogRecord::key);
+            Optional<byte[]> key = local.first().apply(rest).flatMap(row -> Optional.ofNullable(row.key()));
             if (key.isEmpty()) {
                 break;
             }

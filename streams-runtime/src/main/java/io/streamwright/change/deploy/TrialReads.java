@@ -169,7 +169,7 @@ final class TrialReads {
 
     private static String failureOf(Side<?> side, Stored row) {
         try {
-            var unused = side.serde.read(row.bytes.get(), row.headerArray());
+            var _ = side.serde.read(row.bytes.get(), row.headerArray());
             return "";
         } catch (Throwable e) {
             Throwables.throwIfInstanceOf(e, VirtualMachineError.class);

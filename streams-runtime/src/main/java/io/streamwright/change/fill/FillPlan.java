@@ -68,7 +68,7 @@ public final class FillPlan {
                         && fill.targets().contains(nameOf(table)))
                 .sorted(Comparator.comparing((TableOperator table) -> !isQuiet(table))
                         .thenComparing(table -> table.store().isEmpty())
-                        .thenComparing(table -> tables.before(table).stream()
+                        .thenComparingLong(table -> tables.before(table).stream()
                                 .filter(other -> other.store().isPresent())
                                 .count())
                         .thenComparing(this::nameOf))

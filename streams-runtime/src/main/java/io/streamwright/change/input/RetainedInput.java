@@ -11,6 +11,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.task.input.OffsetGap;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -156,7 +157,7 @@ public final class RetainedInput {
         } catch (AuthorizationException | OffsetOutOfRangeException unreadable) {
             losses.add(loss(all, "cannot be checked for lost records (" + unreadable.getMessage() + ")", false));
         }
-        return losses;
+        return Collections.unmodifiableList(losses);
     }
 
     /** Returns whether a tombstone from the offset on may have expired. */
@@ -248,7 +249,7 @@ public final class RetainedInput {
         } else if (!ofStreams.isEmpty()) {
             removedRecord(endOffset, state).ifPresent(removal -> losses.add(lossOfRecords(ofStreams, removal, true)));
         }
-        return losses;
+        return Collections.unmodifiableList(losses);
     }
 
     /**

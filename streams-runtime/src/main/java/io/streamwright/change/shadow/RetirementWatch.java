@@ -35,7 +35,7 @@ final class RetirementWatch implements ImageFollower.Listener {
         if (hasMoved) {
             movedMs = nowMs;
         } else if (!hasEnded && nowMs - movedMs >= QUIET_MS) {
-            var unused = follower.step(nowMs);
+            var _ = follower.step(nowMs);
         }
     }
 

@@ -106,7 +106,7 @@ final class BatchedLookup<V> {
             if (response == null) {
                 throw new IllegalStateException("the log returned no result for " + partition);
             }
-            var unused = response.handle((value, failure) ->
+            var _ = response.handle((value, failure) ->
                     failure == null ? result.complete(value) : result.completeExceptionally(failure));
         });
     }

@@ -141,7 +141,7 @@ public final class WriterCallOrder<T> {
         endsWith(isCommit, reply);
         CompletableFuture<R> result = new CompletableFuture<>();
         // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
-        var unused = reply.whenComplete((value, failure) -> {
+        var _ = reply.whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(toResult.apply(value));
             } else {

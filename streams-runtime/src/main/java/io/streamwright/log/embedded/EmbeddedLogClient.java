@@ -120,7 +120,7 @@ final class EmbeddedLogClient implements LogClient {
 
         @Override
         public RecordCheck recordCheck(TopicPartition partition) {
-            var unused = topics.view(partition); // throws if it does not exist
+            var _ = topics.view(partition); // throws if it does not exist
             RecordLimit limit =
                     RecordLimit.of(topics.existing(partition.topic()).spec());
             return (timestamp, key, value, headers) -> {

@@ -83,7 +83,7 @@ final class ConsumerOpening implements AutoCloseable {
         try {
             Consumer<byte[], byte[]> created = source.open(kind.get());
             if (keep(created) && !partitions.isEmpty()) {
-                var unused = created.endOffsets(partitions);
+                var _ = created.endOffsets(partitions);
             }
             ended(null);
         } catch (RuntimeException | Error thrown) {

@@ -41,7 +41,7 @@ final class KafkaChannel implements Peers.Channel {
     public void send(byte[] message) {
         for (TopicPartition partition : partitions) {
             // The sender learns of a loss by not reading its message.
-            var unused = producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, message));
+            var _ = producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, message));
         }
     }
 

@@ -169,7 +169,7 @@ final class KafkaMembership implements GroupMembership {
     private void awaitJoined() throws ExecutionException, InterruptedException, java.util.concurrent.TimeoutException {
         while (true) {
             try {
-                var unused = rebalances.joined().get(JOIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = rebalances.joined().get(JOIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (java.util.concurrent.TimeoutException late) {
                 if (!others.isWaiting()) {

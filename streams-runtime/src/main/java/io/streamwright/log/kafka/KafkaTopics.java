@@ -467,7 +467,7 @@ record KafkaTopics(
 
     @Override
     public void checkWriter(String transactionalId) {
-        var unused = describesTransactions(transactionalId);
+        var _ = describesTransactions(transactionalId);
     }
 
     @Override
@@ -618,7 +618,7 @@ record KafkaTopics(
                 committed.put(partition, new OffsetAndMetadata(offset.offset(), offset.metadata()));
             }
         });
-        return committed;
+        return Collections.unmodifiableMap(committed);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> fetchStableOffsets(

@@ -342,7 +342,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             open.fail(KafkaFailures.of(failure));
             throwFailureOf(open);
         }
-        var unused = call(() -> sendOffsets(open, added, member, membership)).exceptionally(unexpected -> {
+        var _ = call(() -> sendOffsets(open, added, member, membership)).exceptionally(unexpected -> {
             open.fail(new KafkaException("the offsets of " + transactionalId + " were not sent", unexpected));
             return null;
         });
@@ -522,7 +522,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         ended(open);
         if (open.isOlderThan(timeoutNanos, clock.nanoTime())) {
             // A restarting broker may have aborted it, and skipped the markers.
-            var unused = markers.settle(
+            var _ = markers.settle(
                     Set.of(transactionalId), options, open.targets().group());
         }
         return null;

@@ -24,7 +24,7 @@ final class ProducerThread {
         Thread[] threads = new Thread[2 * Thread.activeCount()];
         Arrays.stream(threads, 0, Thread.enumerate(threads))
                 .filter(thread -> thread.getName().equals(name))
-                .max(Comparator.comparingLong(Thread::getId))
+                .max(Comparator.comparingLong(Thread::threadId))
                 .ifPresent(found ->
                         found.setUncaughtExceptionHandler((thread, failure) -> onDeath.accept(new KafkaException(
                                 "the I/O thread of producer " + clientId + " died of " + failure, failure))));

@@ -24,10 +24,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /** Fetches batches as the leader stores them, with the markers and aborted records that a consumer hides. It takes READ on the topic. */
 record RawFetch(
-        TopicPartition partition,
-        long offset,
-        int maxBytes,
-        @Override AdminApiLookupStrategy<TopicPartition> lookupStrategy)
+        TopicPartition partition, long offset, int maxBytes, AdminApiLookupStrategy<TopicPartition> lookupStrategy)
         implements AdminApiHandler<TopicPartition, PartitionData> {
     /** The last version that has the names of topics instead of their ids (KIP-516). */
     private static final short MAX_VERSION = 12;

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the reading thread, except where noted.
  */
+@SuppressWarnings("ReferenceEquality") // its consumers are told apart by identity
 final class ReaderConsumers {
     /** Kafka's default {@code fetch.max.wait.ms}. */
     static final long MAIN_FETCH_WAIT_MS = 500;

@@ -172,7 +172,7 @@ final class RecordChecks {
 
         @Override
         public void check(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
-            long unused = checkedSize(timestamp, key, value, headers);
+            long _ = checkedSize(timestamp, key, value, headers);
         }
 
         /** Checks a record, and returns an upper bound for the bytes that it adds to a batch. */

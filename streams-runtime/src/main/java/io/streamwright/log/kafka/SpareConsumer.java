@@ -63,7 +63,7 @@ final class SpareConsumer implements AutoCloseable {
             } catch (RuntimeException failure) {
                 LOG.debug("the spare consumer will try again to reach the leaders of {}", wanted, failure);
             }
-            var unused = Uninterruptibles.tryAcquireUninterruptibly(changes, INTERVAL);
+            var _ = Uninterruptibles.tryAcquireUninterruptibly(changes, INTERVAL);
         }
     }
 
@@ -87,7 +87,7 @@ final class SpareConsumer implements AutoCloseable {
         }
         take(this).ifPresent(idle -> {
             try {
-                var unused = idle.beginningOffsets(partitions, Duration.ofMillis(requests.timeoutMs()));
+                var _ = idle.beginningOffsets(partitions, Duration.ofMillis(requests.timeoutMs()));
             } finally {
                 keep(idle);
             }

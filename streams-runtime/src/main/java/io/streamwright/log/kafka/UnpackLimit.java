@@ -65,6 +65,7 @@ final class UnpackLimit {
         return !paused.isEmpty();
     }
 
+    @SuppressWarnings("ReferenceEquality") // the instance is the marker
     static boolean isDropped(ConsumerRecord<byte[], byte[]> record) {
         return record.value() == DROPPED || record.key() == DROPPED;
     }

@@ -256,7 +256,7 @@ public final class Failover implements SteppedLoop {
 
     /** A failure needs no warning: the request is repeated while it matters, and the member itself reports a missing ACL. */
     private <T> void onResponse(CompletableFuture<T> request, Consumer<T> onResult, Runnable onFailure) {
-        var unused = request.whenComplete((result, failure) -> {
+        var _ = request.whenComplete((result, failure) -> {
             if (failure == null) {
                 responses.add(() -> onResult.accept(result));
             } else {

@@ -102,7 +102,7 @@ final class ReadLease {
             lastRequest = Moment.now(clock);
         }
         try {
-            var unused = BoundedLookup.send(calls, this::confirm).whenComplete(this::renewed);
+            var _ = BoundedLookup.send(calls, this::confirm).whenComplete(this::renewed);
         } catch (RejectedExecutionException closed) {
             renewed(null, closed);
         }

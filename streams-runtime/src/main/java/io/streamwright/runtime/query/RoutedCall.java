@@ -64,7 +64,7 @@ final class RoutedCall {
                     throw new TimeoutException("no instance served the key of store " + store + " within " + timeoutMs
                             + " ms. " + String.join("; ", reasons.values()));
                 }
-                boolean unused = responses.tryAcquire(Math.min(leftMs, backoffMs), TimeUnit.MILLISECONDS);
+                boolean _ = responses.tryAcquire(Math.min(leftMs, backoffMs), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             throw new InterruptException(e);
@@ -105,7 +105,7 @@ final class RoutedCall {
         long nowMs = clock.monotonicMs();
         var attempt = new Attempt(route.send().get(), isFirst ? nowMs + PATIENCE_MS : nowMs, nowMs + backoffMs);
         attempts.put(route.name(), attempt);
-        var unused = attempt.response.whenComplete((response, failure) -> responses.release());
+        var _ = attempt.response.whenComplete((response, failure) -> responses.release());
         return attempt;
     }
 

@@ -24,6 +24,7 @@ import io.streamwright.store.view.TaskView;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -246,7 +247,7 @@ public final class StoreQueries {
             all.sort(Comparator.comparing(TaskSpec::id));
         }
         if (partition == null) {
-            return all;
+            return Collections.unmodifiableList(all);
         }
         List<TaskSpec> matching =
                 all.stream().filter(task -> task.id().partition() == partition).toList();

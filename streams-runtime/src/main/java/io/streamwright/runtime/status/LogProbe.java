@@ -169,7 +169,7 @@ public final class LogProbe {
         Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>(
                 PartitionLookups.request(topics, Sets.union(Set.copyOf(partitions), forOthers.keySet()), query));
         forOthers.forEach((partition, receiver) -> {
-            var unused = Objects.requireNonNull(results.remove(partition)).thenAccept(receiver::accept);
+            var _ = Objects.requireNonNull(results.remove(partition)).thenAccept(receiver::accept);
         });
         synchronized (this) {
             awaits(partitions);

@@ -44,7 +44,7 @@ public final class RestoreReports implements RestoreProgress {
         return restoring.entrySet().stream()
                 .map(entry -> entry.getValue().report(entry.getKey(), nowMs))
                 .sorted(Comparator.comparing(Restore::store)
-                        .thenComparing(restore -> restore.changelog().partition()))
+                        .thenComparingInt(restore -> restore.changelog().partition()))
                 .toList();
     }
 

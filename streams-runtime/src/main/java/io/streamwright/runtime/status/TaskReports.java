@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class TaskReports {
 
     private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private final StatusSources sources;
     private final Observation seen;

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.topics;
 
 import io.streamwright.log.LogTopics;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -89,7 +90,7 @@ public final class RecordPurge {
         due.entrySet().removeIf(offset -> offset.getValue().equals(purged.getOrDefault(offset.getKey(), 0L)));
         noted.clear(); // tasks that are still here note their offsets again
         inFlight = !due.isEmpty();
-        return due;
+        return Collections.unmodifiableMap(due);
     }
 
     private void purge(Map<TopicPartition, Long> offsets) {

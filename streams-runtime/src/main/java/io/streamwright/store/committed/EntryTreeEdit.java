@@ -175,6 +175,7 @@ final class EntryTreeEdit {
         return changed;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the instance identifies the edit
     private Node own(Node node) {
         if (node.mark == mark) {
             return node;

@@ -81,7 +81,7 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
         if (end != null) {
             others.add(new KeyRange(end, null));
         }
-        return others;
+        return Collections.unmodifiableList(others);
     }
 
     /** Returns whether the bounds of another range lie within these. */

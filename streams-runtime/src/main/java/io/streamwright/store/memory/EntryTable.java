@@ -62,7 +62,7 @@ final class EntryTable {
             sum += keys.get(index).length;
         }
         prefetchedSum = sum;
-        var unused = slots.prefetch(arena, KeyBytes.hashes(keys));
+        var _ = slots.prefetch(arena, KeyBytes.hashes(keys));
     }
 
     /**

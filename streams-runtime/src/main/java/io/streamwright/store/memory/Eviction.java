@@ -83,7 +83,7 @@ final class Eviction {
     }
 
     private EntryTable withoutLowestKeys(long rowBytes) {
-        var unused = table.scans().order();
+        var _ = table.scans().order();
         return without(rowBytes, any -> true);
     }
 

@@ -42,11 +42,11 @@ final class KeyOrder {
 
     /** Adds an entry whose key is greater than all others. */
     void append(int id) {
-        if (blocks.get(blocks.size() - 1).size == BLOCK_ENTRIES) {
+        if (blocks.getLast().size == BLOCK_ENTRIES) {
             addBlock(blocks.size(), new Block(keys.key(id)));
             updateHeads(blocks.size() - 2);
         }
-        Block last = blocks.get(blocks.size() - 1);
+        Block last = blocks.getLast();
         last.insert(last.size, id, keys.head(id, last.prefixBytes));
     }
 

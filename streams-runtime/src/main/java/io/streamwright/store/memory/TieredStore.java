@@ -341,7 +341,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             syncDisk();
         }
         while (!readers.isEmpty()) {
-            readers.get(readers.size() - 1).moveToDisk();
+            readers.getLast().moveToDisk();
             readers.remove(readers.size() - 1);
         }
     }
@@ -533,7 +533,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                         address -> batch.size() < maxEntries && batchBytes < MAX_BATCH_BYTES && copy(address))) {
                     rest = null;
                 } else {
-                    rest = range.beyond(batch.get(batch.size() - 1).key, forward);
+                    rest = range.beyond(batch.getLast().key, forward);
                     readers.add(this);
                 }
             } finally {

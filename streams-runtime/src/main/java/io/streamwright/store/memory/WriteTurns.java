@@ -55,7 +55,7 @@ final class WriteTurns {
 
         void run(Runnable write) {
             change(() -> {
-                boolean unused = monitor.waitForUninterruptibly(
+                boolean _ = monitor.waitForUninterruptibly(
                         monitor.newGuard(() -> isAwaited || runningBytes + bytes <= maxBytes), maxWait);
                 runningBytes += bytes;
             });

@@ -14,8 +14,8 @@ import io.streamwright.state.WindowStoreIterator;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** A read of one serialized key, within an inclusive range of time if its kind has one. */
 public record KeyRead(Kind kind, byte[] key, long fromMs, long toMs) {
@@ -49,7 +49,7 @@ public record KeyRead(Kind kind, byte[] key, long fromMs, long toMs) {
         }
         return collect(
                 store,
-                Stream.ofNullable(value).iterator(),
+                Optional.ofNullable(value).stream().iterator(),
                 found -> KeyEntry.of(found, KeyEntry.NO_TIME, KeyEntry.NO_TIME));
     }
 

@@ -76,7 +76,7 @@ final class SstFiles implements TableFiles {
             throw e;
         } finally {
             if (!isWhole) {
-                var unused = file.toFile().delete(); // or else by the next start
+                var _ = file.toFile().delete(); // or else by the next start
             }
         }
     }
@@ -97,7 +97,7 @@ final class SstFiles implements TableFiles {
                 LOG.debug("files {} cannot be linked, and are copied", names, e);
                 database.ingestExternalFile(family, names, options.setMoveFiles(false));
                 for (Path file : files) {
-                    var unused = file.toFile().delete(); // or else by the next start
+                    var _ = file.toFile().delete(); // or else by the next start
                 }
             }
         }

@@ -78,7 +78,7 @@ record SnapshotFiles(Bucket bucket, Path scratch) {
                     table.add(entry.key, entry.value);
                     bytes += (long) entry.key.get().length + entry.value.length;
                 }
-                batch = store.read(part, KeyRange.ALL.beyond(batch.get(batch.size() - 1).key, true));
+                batch = store.read(part, KeyRange.ALL.beyond(batch.getLast().key, true));
             }
             table.finish();
         }

@@ -5,6 +5,7 @@ import io.streamwright.store.committed.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
@@ -213,7 +214,7 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 ranges.add(new KeyRange(start, end));
             }
         }
-        return ranges;
+        return Collections.unmodifiableList(ranges);
     }
 
     /** Returns the range of store keys that covers every segment overlapping the inclusive time range. */

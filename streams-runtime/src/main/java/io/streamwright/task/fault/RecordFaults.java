@@ -617,6 +617,7 @@ public final class RecordFaults implements TransactionalState {
         return response;
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private RecordFault handlerThrew(
             FaultKind kind, String handler, FaultContext at, Exception error, Throwable failure) {
         boolean blamesHandler = Dialect.CURRENT.wrapsLikeKafkaStreams();

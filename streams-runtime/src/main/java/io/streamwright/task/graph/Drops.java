@@ -103,7 +103,7 @@ public final class Drops implements TransactionalState {
                 lateTopic,
                 null,
                 cursor.timestamp(),
-                input == null ? held.map(HeldResult::key).orElse(null) : input.key(),
+                input != null ? input.key() : held.isPresent() ? held.get().key() : null,
                 input == null ? null : input.value(),
                 headers));
     }

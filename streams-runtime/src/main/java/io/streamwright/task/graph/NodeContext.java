@@ -227,12 +227,12 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
-    public <K, V> void forward(FixedKeyRecord<K, V> record) {
+    public <K extends @Nullable Object, V> void forward(FixedKeyRecord<K, V> record) {
         forward(record.toRecord());
     }
 
     @Override
-    public <K, V> void forward(FixedKeyRecord<K, V> record, @Nullable String childName) {
+    public <K extends @Nullable Object, V> void forward(FixedKeyRecord<K, V> record, @Nullable String childName) {
         forward(record.toRecord(), childName);
     }
 
@@ -304,6 +304,7 @@ public final class NodeContext extends TaskWideContext
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a node has one instance
     private boolean isProcessing() {
         checkThread();
         return task.cursor().node() == node && !isClosing;
@@ -572,6 +573,7 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a node has one instance
     public boolean sharesStore(String name) {
         return nodes.values().stream()
                 .anyMatch(other -> other != node

@@ -95,6 +95,7 @@ final class SinkStep extends GraphNode {
     void init() {}
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the instance DROPPED is the marker
     void process(Record<@Nullable Object, @Nullable Object> record) {
         receive(record);
         Destination to = fixed != null ? fixed : destinationOf(record);
@@ -117,6 +118,7 @@ final class SinkStep extends GraphNode {
     }
 
     /** Writes a tombstone without the value serializer, which may never have seen a null. */
+    @SuppressWarnings("ReferenceEquality") // the instance DROPPED is the marker
     void delete(Record<@Nullable Object, @Nullable Object> tombstone) {
         receive(tombstone);
         Destination to = fixed != null ? fixed : Objects.requireNonNull(destinationOf(tombstone));

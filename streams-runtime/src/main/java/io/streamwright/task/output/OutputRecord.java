@@ -3,7 +3,7 @@ package io.streamwright.task.output;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** A serialized output record, with the arguments of {@link Output#send}. */
+/** A serialized output record, with the arguments of {@link OutputTopic#send}. */
 public record OutputRecord(
         String topic,
         @Nullable Integer partition,

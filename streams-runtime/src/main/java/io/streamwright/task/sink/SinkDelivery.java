@@ -445,7 +445,7 @@ public final class SinkDelivery implements OperatorWork {
         calledAtNanos = services.nanoTime();
         call = result.handle(
                 (value, failure) -> failure == null ? () -> onSuccess.accept(value) : () -> onFailure.accept(failure));
-        var unused = call.thenRun(services::wake);
+        var _ = call.thenRun(services::wake);
     }
 
     // ---- status

@@ -159,7 +159,7 @@ final class SinkSession {
     void close() {
         isClosed = true;
         calls.taskClosed();
-        var unused = last.whenComplete(
+        var _ = last.whenComplete(
                 (result, failure) -> calls.execute(() -> writers.values().forEach(this::closeWriter)));
     }
 

@@ -84,7 +84,7 @@ final class SharedClock implements OperatorClock {
     }
 
     NodeTime lastUser() {
-        return users.get(users.size() - 1);
+        return users.getLast();
     }
 
     void decideWait() {

@@ -95,7 +95,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
             undo.add(records.undoOfAppend(partition));
         }
         try {
-            int unused = records.append(partition, timestamp, key, value, headers);
+            int _ = records.append(partition, timestamp, key, value, headers);
         } catch (RuntimeException e) {
             throw LogCallFailedException.beforeWriting(e);
         }
@@ -173,7 +173,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
 
     @Override
     public void abandon() {
-        var unused = discard();
+        var _ = discard();
         route.abandon();
     }
 

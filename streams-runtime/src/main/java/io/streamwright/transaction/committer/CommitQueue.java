@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: one lock, under which nothing blocks. Times are milliseconds of a monotonic clock.
  */
+@SuppressWarnings("ReferenceEquality") // lanes and bundles are told apart by identity
 final class CommitQueue {
     static final int SIDE_LANES = 3;
 

@@ -233,7 +233,7 @@ final class Committer implements SteppedLoop {
             return;
         }
         if (current.records > before) {
-            var unused = writer().flush(); // before the offsets, so that a stall shows which of the two it is
+            var _ = writer().flush(); // before the offsets, so that a stall shows which of the two it is
         }
         writer().addOffsets(current.bundle.offsets(), shared.membership());
         commit(current);
@@ -282,7 +282,7 @@ final class Committer implements SteppedLoop {
             checkProgress(nowMs);
             return;
         }
-        var unused = resultOf(call);
+        var _ = resultOf(call);
         if (state == State.PROBING) {
             write(attempt());
         } else {
@@ -308,7 +308,7 @@ final class Committer implements SteppedLoop {
         state = next;
         call = started;
         dueMs = untilMs;
-        var unused = started.whenComplete((result, failure) -> wake.run());
+        var _ = started.whenComplete((result, failure) -> wake.run());
     }
 
     private void checkProgress(long nowMs) {
@@ -531,7 +531,7 @@ final class Committer implements SteppedLoop {
             if (!call.isDone()) {
                 throw new TimeoutException("no response to an abort within request.timeout.ms=" + requestTimeoutMs);
             }
-            var unused = resultOf(call);
+            var _ = resultOf(call);
             if (!writer().isReusable()) {
                 closeWriter();
             }

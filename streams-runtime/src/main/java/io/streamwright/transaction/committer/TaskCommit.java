@@ -70,7 +70,7 @@ final class TaskCommit {
     CompletableFuture<CommitResult> nextReply() {
         CompletableFuture<CommitResult> next = new CompletableFuture<>();
         reply = next;
-        var unused = outcome.whenComplete((result, failure) -> {
+        var _ = outcome.whenComplete((result, failure) -> {
             if (failure == null) {
                 next.complete(result);
             } else {
@@ -175,7 +175,7 @@ final class TaskCommit {
 
     /** Like {@link #delay}, for a committer that keeps trying whatever the task does. */
     void delayed(RuntimeException error) {
-        var unused = delay(error);
+        var _ = delay(error);
     }
 
     /** Completes the commit with this task's part of the transaction's result. */

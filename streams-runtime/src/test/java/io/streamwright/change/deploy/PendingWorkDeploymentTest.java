@@ -67,7 +67,7 @@ final class PendingWorkDeploymentTest {
 
     private AppHarness harness;
 
-    private interface Operators extends UnaryOperator<KStream<String, String>> {}
+    interface Operators extends UnaryOperator<KStream<String, String>> {}
 
     @BeforeEach
     void writeInput(@TempDir(factory = InMemoryTempDir.class) Path directory) {

@@ -144,7 +144,7 @@ final class CompactedInputOnKafkaTest {
 
     private void send(String... keys) {
         for (String key : keys) {
-            var unused = producer.send(new ProducerRecord<>(in, null, timestamp, key, "+"));
+            var _ = producer.send(new ProducerRecord<>(in, null, timestamp, key, "+"));
         }
         timestamp += 10;
     }

@@ -112,7 +112,7 @@ final class CogroupTest {
             driver.commit();
             // then every result that is taken out was put in before
             List<String> written = output(driver, "out");
-            assertThat(written.get(written.size() - 1))
+            assertThat(written.getLast())
                     .isIn("all=+1a/x-1a/x+1a/y-1a/y+1a2b/y@3", "all=+1a/x-1a/x+1a2b/x-1a2b/x+1a2b/y@3");
         }
     }
@@ -145,7 +145,7 @@ final class CogroupTest {
             driver.commit();
             // then every result that is taken out was put in before
             List<String> written = output(driver, "out");
-            assertThat(written.get(written.size() - 1))
+            assertThat(written.getLast())
                     .isIn("all=+1a/x-1a/x+1a/y-1a/y+1a2b/y@3", "all=+1a/x-1a/x+1a2b/x-1a2b/x+1a2b/y@3");
         }
     }

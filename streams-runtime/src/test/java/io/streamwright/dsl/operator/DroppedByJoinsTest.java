@@ -35,7 +35,7 @@ final class DroppedByJoinsTest {
 
     /** Joins the stream of the topic "in" with what is on the topic "other". */
     @FunctionalInterface
-    private interface Join {
+    interface Join {
         KStream<String, String> of(StreamsBuilder builder, KStream<String, String> in);
     }
 

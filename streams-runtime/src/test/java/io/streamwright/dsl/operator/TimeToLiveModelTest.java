@@ -298,7 +298,7 @@ final class TimeToLiveModelTest {
     }
 
     /** A table in a map. */
-    private static final class Model {
+    static final class Model {
         private final TopologySpec spec;
         private final Map<String, ValueAndTimestamp<String>> rows = new TreeMap<>();
         private final List<String> updates = new ArrayList<>();
@@ -312,7 +312,7 @@ final class TimeToLiveModelTest {
             streamTime = Math.max(streamTime, input.timestamp);
             List<String> over = new ArrayList<>(rows.keySet());
             over.removeIf(key -> isAlive(rows.get(key).timestamp()));
-            over.sort(Comparator.comparing(key -> rows.get(key).timestamp()));
+            over.sort(Comparator.comparingLong(key -> rows.get(key).timestamp()));
             for (String key : over) {
                 updates.add(key + "=null@" + (rows.remove(key).timestamp() + spec.timeToLiveMs));
             }

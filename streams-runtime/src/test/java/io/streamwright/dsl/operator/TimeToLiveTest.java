@@ -249,10 +249,10 @@ final class TimeToLiveTest {
             assertThat(output(driver, "mapped")).containsExactly("a=1!@100", "b=2!@105", "a=null@110");
             List<String> results = output(driver, "joined");
             assertThat(results).startsWith("a=1/x@100");
-            assertThat(results.get(results.size() - 1)).startsWith("a=null");
+            assertThat(results.getLast()).startsWith("a=null");
             // each result that is taken out was put in before
             List<String> groups = output(driver, "group");
-            assertThat(groups.get(groups.size() - 1)).containsAnyOf("all=+1/x-1/x@", "all=+1/x-1/x+1/y-1/y@");
+            assertThat(groups.getLast()).containsAnyOf("all=+1/x-1/x@", "all=+1/x-1/x+1/y-1/y@");
         }
     }
 

@@ -2,7 +2,6 @@ package io.streamwright.log.embedded;
 
 import static io.streamwright.log.embedded.TextTopic.commit;
 import static io.streamwright.log.embedded.TextTopic.reader;
-import static io.streamwright.log.embedded.TextTopic.values;
 import static io.streamwright.log.embedded.TextTopic.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,15 +56,15 @@ final class ChangingOwnerTest {
             TopicWriter<String, String> writer = writer(tool, "w");
             TopicReader<String, String> reader = reader(tool);
             commit(writer, "before");
-            assertThat(values(reader)).containsExactly("before");
+            assertThat(TextTopic.values(reader)).containsExactly("before");
             try (LogClient application = application()) {
                 commit(writer, "during");
-                assertThat(values(reader(application))).containsExactly("before", "during");
-                assertThat(values(reader)).containsExactly("during");
+                assertThat(TextTopic.values(reader(application))).containsExactly("before", "during");
+                assertThat(TextTopic.values(reader)).containsExactly("during");
                 writer.write(null, "across");
             }
             writer.commit();
-            assertThat(values(reader)).containsExactly("across");
+            assertThat(TextTopic.values(reader)).containsExactly("across");
         }
     }
 
@@ -82,7 +81,7 @@ final class ChangingOwnerTest {
             writer.commit();
 
             try (LogClient application = starting.get()) {
-                assertThat(values(reader(application))).containsExactly("open");
+                assertThat(TextTopic.values(reader(application))).containsExactly("open");
             }
         }
     }
@@ -137,10 +136,10 @@ final class ChangingOwnerTest {
             abandoned.write(null, "x".repeat(100_000));
             abandoned.write(null, "sends the first batch");
             commit(writer(tool, "other"), "visible");
-            assertThat(values(reader(tool))).isEmpty();
+            assertThat(TextTopic.values(reader(tool))).isEmpty();
         }
         try (LogClient tool = tool()) {
-            assertThat(values(reader(tool))).containsExactly("visible");
+            assertThat(TextTopic.values(reader(tool))).containsExactly("visible");
         }
     }
 
@@ -166,8 +165,8 @@ final class ChangingOwnerTest {
             tool.topics().deleteRecordsBefore(tool.topics().stableOffsets(List.of(TextTopic.PARTITION)));
             commit(writer(tool, "w"), "kept");
 
-            assertThatThrownBy(() -> values(reader)).isInstanceOf(OffsetOutOfRangeException.class);
-            assertThat(values(reader)).containsExactly("kept");
+            assertThatThrownBy(() -> TextTopic.values(reader)).isInstanceOf(OffsetOutOfRangeException.class);
+            assertThat(TextTopic.values(reader)).containsExactly("kept");
         }
     }
 }

@@ -43,7 +43,7 @@ final class KilledProcessTest {
             // when
             List<String> unread = process.kill();
             // then
-            int last = Integer.parseInt(unread.isEmpty() ? acknowledged : unread.get(unread.size() - 1));
+            int last = Integer.parseInt(unread.isEmpty() ? acknowledged : unread.getLast());
             try (LogClient log = Logs.open("embedded:" + directory, Map.of())) {
                 NumberedTransactions transactions = new NumberedTransactions(log);
                 transactions.openWriter().close();

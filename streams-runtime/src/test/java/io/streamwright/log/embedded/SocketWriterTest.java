@@ -2,7 +2,6 @@ package io.streamwright.log.embedded;
 
 import static io.streamwright.log.embedded.TextTopic.commit;
 import static io.streamwright.log.embedded.TextTopic.reader;
-import static io.streamwright.log.embedded.TextTopic.values;
 import static io.streamwright.log.embedded.TextTopic.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -88,7 +87,7 @@ final class SocketWriterTest {
         assertThat(stepsUntilBreak).hasNegativeValue();
         assertThat(writer.committedPosition()).contains("position");
         commit(writer, "after");
-        assertThat(values(reader(client))).containsExactly("before", "during", "after");
+        assertThat(TextTopic.values(reader(client))).containsExactly("before", "during", "after");
     }
 
     @Test
@@ -102,7 +101,7 @@ final class SocketWriterTest {
 
         assertThatThrownBy(old::commit).isInstanceOf(ProducerFencedException.class);
         commit(current, "second");
-        assertThat(values(reader(client))).containsExactly("first", "second");
+        assertThat(TextTopic.values(reader(client))).containsExactly("first", "second");
     }
 
     @ParameterizedTest
@@ -114,7 +113,7 @@ final class SocketWriterTest {
         assertThatThrownBy(() -> commit(writer, "x".repeat(bytes))).isInstanceOf(RecordTooLargeException.class);
 
         commit(writer, "next");
-        assertThat(values(reader(client))).containsExactly("next");
+        assertThat(TextTopic.values(reader(client))).containsExactly("next");
     }
 
     @Test
@@ -127,12 +126,12 @@ final class SocketWriterTest {
         written.forEach(value -> large.write(null, value));
         commit(writer(client, "other"), "other");
         TopicReader<String, String> reader = reader(client);
-        assertThat(values(reader)).containsExactly("other");
+        assertThat(TextTopic.values(reader)).containsExactly("other");
 
         stepsUntilBreak.set(41); // within the overflow file
         large.commit("end");
 
-        assertThat(values(reader))
+        assertThat(TextTopic.values(reader))
                 .extracting(String::hashCode)
                 .isEqualTo(written.stream().map(String::hashCode).toList());
     }
@@ -155,7 +154,8 @@ final class SocketWriterTest {
 
             commit(writer(client, "other"), "visible");
 
-            await().untilAsserted(() -> assertThat(values(reader(client))).containsExactly("visible"));
+            await().untilAsserted(
+                            () -> assertThat(TextTopic.values(reader(client))).containsExactly("visible"));
         }
     }
 

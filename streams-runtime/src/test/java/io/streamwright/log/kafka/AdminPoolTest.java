@@ -57,7 +57,7 @@ final class AdminPoolTest {
             responses.add(new KafkaFutureImpl<>());
             Constructor<?> result = ListTopicsResult.class.getDeclaredConstructors()[0];
             result.setAccessible(true);
-            return result.newInstance(responses.get(responses.size() - 1));
+            return result.newInstance(responses.getLast());
         });
     }
 }

@@ -105,7 +105,7 @@ final class DirectMemoryTest {
             log.topics().create(new TopicSpec(id + "-in", PARTITIONS, Map.of()));
             log.topics().create(new TopicSpec(id + "-out", PARTITIONS, Map.of()));
             for (int record = 0; record < 100_000_000 / recordBytes; record++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(id + "-in", new byte[] {(byte) record}, new byte[recordBytes]));
             }
         }

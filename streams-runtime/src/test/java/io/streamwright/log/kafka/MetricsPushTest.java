@@ -76,7 +76,7 @@ final class MetricsPushTest {
         push.update(metrics.registry(), "app-global", admin, members, List.of(global));
     }
 
-    @SuppressWarnings("unchecked") // the proxy has the type
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the proxy equals only itself, and has the type
     private <T> T client(Class<? super T> type, String name) {
         return (T) Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> switch (method.getName()) {

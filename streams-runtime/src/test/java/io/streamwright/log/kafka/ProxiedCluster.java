@@ -46,7 +46,7 @@ public final class ProxiedCluster implements AutoCloseable {
                     id == 1
                             ? KafkaBroker.start(settings, listener)
                             : brokers.get(0).startPeer(id, settings, listener));
-            var unused = threads.submit(proxy::accept);
+            var _ = threads.submit(proxy::accept);
         }
     }
 

@@ -69,7 +69,7 @@ final class SlowLinkTest {
                 KafkaBroker broker = KafkaBroker.start(settings, "SLOW://127.0.0.1:" + brokerPort);
                 LogClient log = Logs.open("127.0.0.1:" + linkPort, Map.of());
                 LogReader reader = log.openReader(ReaderOptions.DEFAULT)) {
-            var unused = threads.submit(() -> accept(link, brokerPort, RateLimiter.create(bytesPerSecond)));
+            var _ = threads.submit(() -> accept(link, brokerPort, RateLimiter.create(bytesPerSecond)));
             log.topics().create(new TopicSpec(PARTITION.topic(), 1, Map.of()));
             write(broker, records);
             reader.assign(Set.of(PARTITION));
@@ -92,7 +92,7 @@ final class SlowLinkTest {
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
             for (int record = 0; record < records; record++) {
-                var unused = producer.send(new ProducerRecord<>(PARTITION.topic(), new byte[RECORD_BYTES]));
+                var _ = producer.send(new ProducerRecord<>(PARTITION.topic(), new byte[RECORD_BYTES]));
             }
         }
     }

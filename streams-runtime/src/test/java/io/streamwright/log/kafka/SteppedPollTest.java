@@ -130,7 +130,7 @@ final class SteppedPollTest {
 
         @Override
         public synchronized ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            var unused = super.poll(Duration.ZERO); // runs a scheduled task, and throws
+            var _ = super.poll(Duration.ZERO); // runs a scheduled task, and throws
             Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records = new HashMap<>();
             Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
             int count = 0;

@@ -93,7 +93,7 @@ public final class SimulatedThread {
         return hasBegun
                 && !hasEnded
                 && Stream.of(ManagementFactory.getThreadMXBean()
-                                .getThreadInfo(new long[] {thread.getId()}, true, false)[0]
+                                .getThreadInfo(new long[] {thread.threadId()}, true, false)[0]
                                 .getLockedMonitors())
                         .anyMatch(monitor -> monitor.getClassName().equals(type.getName()));
     }

@@ -173,7 +173,7 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
         Open open = writable();
         written.computeIfAbsent(cluster.offsetsPartition(), Partition::leaderEpoch);
         var sent = new SentOffsets(Map.copyOf(offsets), membership, membership.memberId(), membership.generation());
-        var unused = call(Request.OFFSETS, open, () -> open.write(() -> commitOffsets(open, sent)));
+        var _ = call(Request.OFFSETS, open, () -> open.write(() -> commitOffsets(open, sent)));
     }
 
     private boolean commitOffsets(Open open, SentOffsets sent) {
@@ -221,7 +221,7 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
             return CompletableFuture.failedFuture(open.failure);
         }
         if (!open.unsent.isEmpty()) {
-            var unused = sendRecords(open);
+            var _ = sendRecords(open);
         }
         CompletableFuture<Void> reply = call(Request.COMMIT, open, () -> {
             open.write(() -> {
@@ -231,7 +231,7 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
             id.end(epoch, open.transaction, Outcome.COMMITTED);
             return true;
         });
-        var unused = reply.whenComplete((none, error) -> open.isOutcomeUnknown |= error instanceof TimeoutException);
+        var _ = reply.whenComplete((none, error) -> open.isOutcomeUnknown |= error instanceof TimeoutException);
         return order.end(true, reply, none -> new CommitResult(open.nextOffsets));
     }
 

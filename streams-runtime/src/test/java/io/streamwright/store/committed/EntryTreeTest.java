@@ -69,7 +69,7 @@ final class EntryTreeTest {
                 case END -> {
                     trees.add(edit.done());
                     maps.add(new TreeMap<>(map));
-                    edit = trees.get(trees.size() - 1).edit();
+                    edit = trees.getLast().edit();
                 }
             }
         }

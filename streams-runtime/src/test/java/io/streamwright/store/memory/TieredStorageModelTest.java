@@ -191,7 +191,7 @@ final class TieredStorageModelTest {
     }
 
     private NavigableMap<Bytes, byte[]> model(String name) {
-        return commits.get(commits.size() - 1).get(name);
+        return commits.getLast().get(name);
     }
 
     private KeyRange range() {

@@ -83,7 +83,7 @@ class RecordFaultsTest {
     @Test
     void fail_namesPlaceAndErrorAndWritesNothing() {
         IllegalStateException error = new IllegalStateException("boom");
-        RecordFaults faults = processing(unused ->
+        RecordFaults faults = processing(_ ->
                 ProcessingExceptionHandler.Response.fail(List.of(new ProducerRecord<>("dlq", bytes("k"), bytes("v")))));
 
         RecordFault fault = failureOf(() -> faults.unprocessed(AT, RECORD, error));
@@ -99,7 +99,7 @@ class RecordFaultsTest {
     @Test
     void deadLettersOfFailures_areNumberedUntilACommit() {
         ProducerRecord<byte[], byte[]> deadLetter = new ProducerRecord<>("dlq", bytes("k"), bytes("v"));
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.fail(List.of(deadLetter)));
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.fail(List.of(deadLetter)));
 
         List<String> attempts = new ArrayList<>();
         for (int failure = 0; failure < 3; failure++) {
@@ -115,7 +115,7 @@ class RecordFaultsTest {
 
     @Test
     void failureThatAProcessorCaught_staysUntilTheTaskIsRolledBack() {
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.fail());
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.fail());
         RecordFault fault = failureOf(() -> faults.unprocessed(AT, RECORD, new IllegalStateException("first")));
 
         assertThatThrownBy(faults::check).isSameAs(fault);
@@ -130,7 +130,7 @@ class RecordFaultsTest {
     @Test
     void handlerThatThrows_isNamedWithBothErrors() {
         IllegalStateException own = new IllegalStateException("handler broke");
-        RecordFaults faults = processing(unused -> {
+        RecordFaults faults = processing(_ -> {
             throw own;
         });
 
@@ -147,7 +147,7 @@ class RecordFaultsTest {
     @Test
     void handlerThatThrowsTheErrorItself_isNamed() {
         IllegalArgumentException error = new IllegalArgumentException("boom");
-        RecordFaults faults = processing(unused -> {
+        RecordFaults faults = processing(_ -> {
             throw error;
         });
 
@@ -156,7 +156,7 @@ class RecordFaultsTest {
 
     @Test
     void handlerThatReturnsNull_isNamed() {
-        RecordFaults faults = processing(unused -> null);
+        RecordFaults faults = processing(_ -> null);
 
         assertThat(failureOf(() -> faults.unprocessed(AT, RECORD, new IllegalArgumentException("boom"))))
                 .hasMessageContaining("boom")
@@ -167,7 +167,7 @@ class RecordFaultsTest {
     @Test
     void failureOfTheLog_isNobodysFaultEvenIfWrapped() {
         LogCallFailedException call = LogCallFailedException.beforeWriting(new TimeoutException("log"));
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume());
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.resume());
 
         assertThatThrownBy(() -> faults.unprocessed(AT, RECORD, new IllegalStateException("wraps it", call)))
                 .isSameAs(call);
@@ -178,7 +178,7 @@ class RecordFaultsTest {
 
     @Test
     void brokenStore_failsWithoutAskingTheHandler() {
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume());
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.resume());
 
         assertThat(failureOf(() ->
                         faults.unprocessed(AT, RECORD, new IllegalStateException(new ProcessorStateException("disk")))))
@@ -190,7 +190,7 @@ class RecordFaultsTest {
 
     @Test
     void wrongClassOfARecord_failsWithoutAskingTheHandler() {
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume());
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.resume());
 
         assertThat(failureOf(
                         () -> faults.wrongSourceType(AT, new Record<>("k", 1L, 0), new ClassCastException("cast"))))
@@ -203,7 +203,7 @@ class RecordFaultsTest {
 
     @Test
     void wrongClassInAPunctuation_isAskedAboutAsInKafkaStreams() {
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume());
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.resume());
 
         faults.unprocessed(IN_PUNCTUATION, null, new ClassCastException("cast"));
 
@@ -225,7 +225,7 @@ class RecordFaultsTest {
     @Test
     void deadLetterThatIsRefused_failsTheTaskWithBothErrors() {
         output.refusals.add(new RecordTooLargeException("dead letter of 2 MB"));
-        RecordFaults faults = processing(unused -> ProcessingExceptionHandler.Response.resume(
+        RecordFaults faults = processing(_ -> ProcessingExceptionHandler.Response.resume(
                 List.of(new ProducerRecord<>("dlq", bytes("k"), bytes("v")))));
 
         RecordFault fault = failureOf(() -> faults.unprocessed(AT, RECORD, new IllegalStateException("boom")));

@@ -35,7 +35,7 @@ class TimersAfterRewindTest {
     private final List<String> fired = new ArrayList<>();
     private TopologyTestDriver driver;
 
-    private enum Rewind {
+    enum Rewind {
         ABORT,
         RESTART
     }

@@ -546,7 +546,7 @@ class UpstreamMonitorTest {
     }
 
     private EventTime downstreamTime(TaskTime taskTime) {
-        TaskSpec reader = tasks.get(tasks.size() - 1);
+        TaskSpec reader = tasks.getLast();
         SubTopology subTopology = topology.subTopologies().get(1);
         queue.reset(0, TaskTime.UNKNOWN);
         var clocks = new OperatorClocks(subTopology);

@@ -134,9 +134,7 @@ final class Bystanders {
         List<LogRecord> counts = app.elapsedMs() <= readersWaitUntilMs
                 ? output.committed(0, output.endOffset())
                 : output.read(0, Integer.MAX_VALUE).records();
-        return counts.isEmpty()
-                ? 0
-                : Longs.fromByteArray(counts.get(counts.size() - 1).value());
+        return counts.isEmpty() ? 0 : Longs.fromByteArray(counts.getLast().value());
     }
 
     private String describe(int partition, long expected) {

@@ -36,6 +36,7 @@ final class Dice {
     }
 
     /** Prefers the last options, which makes long chains of operators. */
+    @SuppressWarnings("DistinctVarargsChecker") // each pick is a new throw
     <T> T pickRecent(List<T> options, Function<T, String> name) {
         return options.get(
                 Math.max(options.indexOf(pickByName(options, name)), options.indexOf(pickByName(options, name))));

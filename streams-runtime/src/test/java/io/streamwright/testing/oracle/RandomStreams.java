@@ -63,7 +63,7 @@ final class RandomStreams {
     }
 
     Node last() {
-        return nodes.get(nodes.size() - 1);
+        return nodes.getLast();
     }
 
     static Lineage combined(Node one, Node other) {

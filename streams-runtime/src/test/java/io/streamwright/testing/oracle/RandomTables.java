@@ -493,7 +493,7 @@ final class RandomTables {
                         ? null
                         : Batch.join(Join.OUTER, left.timestamps, right.timestamps, RandomTables::later));
         if (dice().oneIn(4)) {
-            regroup(nodes.get(nodes.size() - 1));
+            regroup(nodes.getLast());
         }
     }
 

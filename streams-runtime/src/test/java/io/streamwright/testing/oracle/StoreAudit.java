@@ -180,8 +180,7 @@ final class StoreAudit implements AutoCloseable {
         for (List<LogRecord> records = recordsFor(store, changelog, endOffset);
                 !records.isEmpty();
                 records = recordsFor(store, changelog, endOffset)) {
-            store.apply(new FetchedRecords(
-                    name, records, records.get(records.size() - 1).offset() + 1));
+            store.apply(new FetchedRecords(name, records, records.getLast().offset() + 1));
         }
     }
 

@@ -102,7 +102,7 @@ class CommitterTest {
         var unusedWorker = instance.committers.attend(() -> {});
 
         for (int task = 0; task < tasks; task++) {
-            var unused = sealed(instance, task).commit();
+            var _ = sealed(instance, task).commit();
             long nextMs = time.elapsedMs() + 5;
             runUntil(() -> time.elapsedMs() >= nextMs, instance);
         }
@@ -153,7 +153,7 @@ class CommitterTest {
         set(SIDE, NO_LEADER);
         long startMs = time.elapsedMs();
 
-        var unused = sealed(instance, 0, "in", List.of(SIDE)).commit();
+        var _ = sealed(instance, 0, "in", List.of(SIDE)).commit();
         runUntil(sealed(instance, 1).commit()::isDone, instance);
 
         long stallLimitMs = TRANSACTION_TIMEOUT_MS / 3;
@@ -183,7 +183,7 @@ class CommitterTest {
         TaskWriter recovering = sealed(instance, 1);
         TaskWriter failing = sealed(instance, 0, "in", List.of(OUTPUT, SIDE));
         CompletableFuture<?> timedOut = recovering.commit();
-        var unused = failing.commit();
+        var _ = failing.commit();
         assertThat(failureOf(timedOut, instance)).isInstanceOf(TimeoutException.class);
 
         set(OUTPUT, AVAILABLE);
@@ -263,7 +263,7 @@ class CommitterTest {
         SteppedCommitters victim = join(0);
         SteppedCommitters survivor = join(1);
         run(victim, survivor);
-        var unused = sealed(victim, 0).commit();
+        var _ = sealed(victim, 0).commit();
         runUntil(() -> !isStable(), victim);
         long killedMs = time.elapsedMs();
 
@@ -531,7 +531,7 @@ class CommitterTest {
         cluster.offsetsPartition().become(NO_LEADER);
         CompletableFuture<?> other = sealed(instance, 0).commit();
         TaskWriter withdrawing = sealed(instance, 1);
-        var unused = withdrawing.commit();
+        var _ = withdrawing.commit();
         runUntil(() -> cluster.partition(OUTPUT).recordCount() == 2, instance);
 
         assertThat(withdrawing.abort()).isCompleted();

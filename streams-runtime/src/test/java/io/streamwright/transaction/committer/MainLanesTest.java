@@ -108,7 +108,7 @@ class MainLanesTest {
         start();
         transactionsOf(worker -> HEAVY);
 
-        var unused = sealed(3, "out", HEAVY).commit();
+        var _ = sealed(3, "out", HEAVY).commit();
         runUntil(workers.get(3)::mustWait);
 
         assertThat(workers).filteredOn(Gathering.Attendee::mustWait).containsExactly(workers.get(3));
@@ -222,7 +222,7 @@ class MainLanesTest {
         });
         ids.sequence(0, () -> 1).closeTransactions();
 
-        long unused = ids.step(time.monotonicMs());
+        long _ = ids.step(time.monotonicMs());
 
         assertThat(fenced).hasSizeGreaterThan(CommitterSettings.SHARED_IDS * 3 / 4);
     }
@@ -243,7 +243,7 @@ class MainLanesTest {
         IntStream.range(0, 3).forEach(committer -> lanes.add(ids.sequence(committer, () -> 3)));
         lanes.get(0).closeTransactions();
 
-        long unused = ids.step(time.monotonicMs());
+        long _ = ids.step(time.monotonicMs());
 
         String taken = lanes.get(2).toString();
         assertThat(taken)

@@ -47,6 +47,7 @@ public final class KeepSubscription<KO>
         this.serdes = serdes;
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <KO> ProcessorSupplier<@Nullable KO, Subscription, @Nullable KO, Subscription> in(
             String storeName, JoinSerdes<?, ?, KO> serdes) {
         return () -> new KeepSubscription<>(storeName, serdes);

@@ -94,6 +94,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
      *
      * @param retention keeps the windows of a windowed left table from expiring while responses may refer to them
      */
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V, KO, VO, VOut>
             ProcessorSupplier<K, SubscriptionResponse<VO>, @Nullable Object, @Nullable Object> with(
                     ForeignKeyRule<K, V, KO, VO, VOut> rule,

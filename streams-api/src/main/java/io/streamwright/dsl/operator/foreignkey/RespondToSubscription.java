@@ -43,6 +43,7 @@ public final class RespondToSubscription<K, KO, VO>
         this.confirmsLeaving = !rule.keepsUnmatched();
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, KO, VO> ProcessorSupplier<@Nullable KO, Subscription, K, SubscriptionResponse<VO>> from(
             TableLookup<KO, VO> right, ForeignKeyRule<K, ?, KO, VO, ?> rule) {
         return () -> new RespondToSubscription<>(right, rule);

@@ -32,6 +32,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     }
 
     /** Returns the supplier of the processor that turns the left table's updates into foreign-key subscriptions. */
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V, KO> ProcessorSupplier<K, Change<V>, @Nullable KO, Subscription> by(
             ForeignKeyRule<K, V, KO, ?, ?> rule) {
         return () -> new Subscribe<>(rule);

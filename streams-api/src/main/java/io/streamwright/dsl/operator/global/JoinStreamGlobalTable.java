@@ -47,6 +47,7 @@ public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, 
     }
 
     /** Returns the processor supplier, for a left join if {@code keepsUnmatched} is set. */
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K extends @Nullable Object, V, KTable, VTable, VOut extends @Nullable Object>
             ProcessorSupplier<K, @Nullable V, K, VOut> with(
                     String storeName,

@@ -29,6 +29,7 @@ public final class KeepGlobalTable<K, V> extends ContextualProcessor<@Nullable K
         this.storeName = storeName;
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, Void, Void> in(String storeName) {
         return () -> new KeepGlobalTable<>(storeName);
     }

@@ -60,6 +60,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
      * @param keepsUnmatched whether this is a left join
      * @param retention keeps the windows of a windowed table from expiring while the stream may refer to them
      */
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
             ProcessorSupplier<K, @Nullable V, K, VOut> with(
                     ValueJoinerWithKey<K, V, @Nullable VTable, VOut> joiner,

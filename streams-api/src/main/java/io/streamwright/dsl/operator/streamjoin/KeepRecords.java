@@ -33,6 +33,7 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
      * Returns the supplier of the processor that writes one join side's records to the window store {@code storeName},
      * which must retain duplicates.
      */
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, @Nullable K, Kept<V>> in(String storeName) {
         return () -> new KeepRecords<>(storeName);
     }

@@ -68,6 +68,7 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         this.role = role;
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V extends @Nullable Object, A>
             ProcessorSupplier<@Nullable K, V, Windowed<K>, Change<A>> aggregating(
                     SessionWindows windows,

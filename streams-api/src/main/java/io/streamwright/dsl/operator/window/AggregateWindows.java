@@ -54,6 +54,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         this.role = role;
     }
 
+    @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
     public static <K, V extends @Nullable Object, A>
             ProcessorSupplier<@Nullable K, V, Windowed<K>, Change<A>> aggregating(
                     Windowing windowing, EmitStrategy emission, AggregateStep<K, V, A> adding, TableRole role) {

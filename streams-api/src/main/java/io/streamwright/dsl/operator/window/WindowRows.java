@@ -115,7 +115,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     /** Throws if the store cannot serialize a key. */
     void checkKey(K key, Window window) {
-        var unused = rows.row(new Windowed<>(key, window));
+        var _ = rows.row(new Windowed<>(key, window));
     }
 
     /** Returns whether updates are forwarded only at commit. */

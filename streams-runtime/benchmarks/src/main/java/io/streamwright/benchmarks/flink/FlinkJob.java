@@ -124,7 +124,7 @@ public final class FlinkJob {
         String savepoints = trial.directory().resolve("savepoints").toUri().toString();
         return () -> {
             // The cluster shuts down with the job, possibly before it responds to this request.
-            var unused = client.stopWithSavepoint(
+            var _ = client.stopWithSavepoint(
                     /* advanceToEndOfEventTime= */ job.isNexmark(), savepoints, SavepointFormatType.NATIVE);
             ended.get();
         };
@@ -288,7 +288,7 @@ public final class FlinkJob {
     private record Call(Service service) implements AsyncFunction<Tuple2<byte[], byte[]>, Tuple2<byte[], byte[]>> {
         @Override
         public void asyncInvoke(Tuple2<byte[], byte[]> record, ResultFuture<Tuple2<byte[], byte[]>> result) {
-            var unused = service.call(record.copy()).thenAccept(response -> result.complete(List.of(response)));
+            var _ = service.call(record.copy()).thenAccept(response -> result.complete(List.of(response)));
         }
     }
 

@@ -132,8 +132,7 @@ public record RecordPath(List<String> methods, SortedMap<String, List<String>> m
         List<String> threads = new ArrayList<>();
         for (Entry entry : entries) {
             boolean isOfClient = entry.thread().startsWith("kafka-");
-            if (!isOfClient
-                    && (threads.isEmpty() || !threads.get(threads.size() - 1).equals(entry.thread()))) {
+            if (!isOfClient && (threads.isEmpty() || !threads.getLast().equals(entry.thread()))) {
                 threads.add(entry.thread());
             }
         }

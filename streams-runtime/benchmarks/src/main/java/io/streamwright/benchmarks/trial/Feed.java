@@ -38,7 +38,7 @@ public final class Feed implements AutoCloseable {
                     Map.of("bootstrap.servers", trial.address(), "max.in.flight.requests.per.connection", 1);
             var producer = new KafkaProducer<>(settings, bytes, bytes);
             sink = (key, value, timestampMs) -> {
-                var unused = producer.send(new ProducerRecord<>(trial.inputTopic(), null, timestampMs, key, value));
+                var _ = producer.send(new ProducerRecord<>(trial.inputTopic(), null, timestampMs, key, value));
             };
             flush = producer::flush;
             close = producer::close;

@@ -69,7 +69,7 @@ final class PlainClients {
                 var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             Consumer<ProducerRecord<byte[], byte[]>> send = record -> {
-                var unused = producer.send(record); // a failed send fails the commit
+                var _ = producer.send(record); // a failed send fails the commit
             };
             producer.initTransactions();
             consumer.assign(partitionsOf(trial, loop));

@@ -36,7 +36,7 @@ final class NexmarkTest {
 
         assertThat(input.check(output)).isStrictlyBetween(4_200L, 5_000L);
 
-        byte[] lastKey = output.get(output.size() - 1).key();
+        byte[] lastKey = output.getLast().key();
         output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, Nexmark.bytes(-1)));
         assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
         output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, null));

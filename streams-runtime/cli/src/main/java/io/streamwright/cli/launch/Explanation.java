@@ -25,6 +25,7 @@ public final class Explanation {
                 failure.getMessage(), failure.getClass().getSimpleName());
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception may name itself as its cause
     private static @Nullable Throwable causeOf(Throwable failure) {
         return failure.getCause() == failure ? null : failure.getCause();
     }

@@ -174,7 +174,7 @@ final class Linker implements AutoCloseable {
         }
         return has(access, Opcodes.ACC_PUBLIC)
                 || packageOf(from).equals(packageOf(declaring))
-                || (has(access, Opcodes.ACC_PROTECTED) && lineage(from).anyMatch(type -> type == declaring));
+                || (has(access, Opcodes.ACC_PROTECTED) && lineage(from).anyMatch(declaring::equals));
     }
 
     private static String nestOf(ClassNode type) {

@@ -32,7 +32,7 @@ public final class ClassicProtocolOnly implements ExecutionCondition {
         List<String> arguments =
                 parameters.getArguments().toList().stream().map(String::valueOf).toList();
         return WITH_FLAG.contains(type.getSimpleName())
-                ? arguments.get(arguments.size() - 1).equals("true")
+                ? arguments.getLast().equals("true")
                 : arguments.stream().anyMatch("streams"::equalsIgnoreCase);
     }
 }

@@ -53,7 +53,7 @@ public record CleanPartition(PartitionKey key, TopicSpec topic, CleanerCheckpoin
         @Override
         public void apply(ProtocolExecutor log, PartitionId id) {
             HostedPartition partition = log.state().partition(id);
-            long endOffset = batches.get(batches.size() - 1).nextOffset();
+            long endOffset = batches.getLast().nextOffset();
             StorageWrite write = log.groupCommit().write();
             write.dropBatches(partition.key(), batches.get(0).baseOffset(), endOffset, replacedBytes);
             batches.forEach(batch -> write.append(partition.key(), batch));

@@ -73,7 +73,7 @@ public record ProducerState(long producerId, long epoch, List<RememberedBatch> b
 
     /** Returns the sequence with which the next batch of this epoch has to begin. */
     int expectedSequence() {
-        return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).nextSequence();
+        return batches.isEmpty() ? 0 : batches.getLast().nextSequence();
     }
 
     /**

@@ -96,7 +96,7 @@ final class SharedWriter implements TransactionalWriter {
      */
     private <T extends @Nullable Object> CompletableFuture<T> leavingGate(CompletableFuture<T> ending) {
         CompletableFuture<T> ended = new CompletableFuture<>();
-        var unused = ending.whenComplete((result, failure) -> {
+        var _ = ending.whenComplete((result, failure) -> {
             if (failure == null) {
                 leaveGate();
                 ended.complete(result);

@@ -118,6 +118,7 @@ final class SpoolingWriter implements TransactionalWriter {
      * Reinitializes the producer if the connection is new, which aborts any transaction left open on the old one.
      * Returns whether an earlier attempt already committed {@code open}.
      */
+    @SuppressWarnings("ReferenceEquality") // a connection has only its identity
     private boolean resume(Connection connection, Transaction open) {
         if (connection != resumedOn) {
             OptionalLong committedEpoch = connection.call(Request.RESUME_PRODUCER, Map.entry(options, producer));

@@ -165,7 +165,7 @@ public final class Session implements AutoCloseable {
         if (writer != null) {
             if (abortOnClose) {
                 // If this fails, the transaction is aborted when its producer resumes, it times out or the log reopens.
-                var unused = writer.abort();
+                var _ = writer.abort();
             }
             writer.close();
             writer = null;

@@ -51,7 +51,7 @@ final class ForeignKeyJoinRecoveryTest {
     }
 
     /** An update of a row, and what happens after it; the value is null for a deletion. */
-    private record Step(boolean left, String key, String value, Event event) {}
+    record Step(boolean left, String key, String value, Event event) {}
 
     private Path directory;
 

@@ -233,7 +233,7 @@ class OwnershipTest {
         ProducerIdentity identity = fixture.open();
         if (state != TransactionState.EMPTY) {
             fixture.add(identity, P0);
-            var unused = state == TransactionState.COMPLETE_COMMIT ? fixture.commit(identity) : fixture.abort(identity);
+            var _ = state == TransactionState.COMPLETE_COMMIT ? fixture.commit(identity) : fixture.abort(identity);
             fixture.acknowledge(identity.transaction(), P0);
         }
         fixture.nowMs -= Duration.ofDays(365).toMillis();

@@ -66,7 +66,7 @@ final class FaultyAdmin extends FaultyClient {
             @Nullable Object part, RuntimeException failure, Fault fault, boolean sparesSome) {
         if (part instanceof KafkaFuture<?> future) {
             var failed = new KafkaFutureImpl<>();
-            var unused = future.whenComplete((value, realFailure) -> failed.completeExceptionally(failure));
+            var _ = future.whenComplete((value, realFailure) -> failed.completeExceptionally(failure));
             return failed;
         }
         if (part instanceof Map<?, ?> byKey) {

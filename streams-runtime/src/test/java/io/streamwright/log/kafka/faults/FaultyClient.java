@@ -27,6 +27,7 @@ abstract class FaultyClient implements InvocationHandler {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     public final @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         return switch (method.getName()) {
             case "equals" -> proxy == arguments[0];

@@ -97,7 +97,7 @@ final class FaultyProducer extends FaultyClient {
             result.completeExceptionally(failure);
         };
         if (isAfterEffect) {
-            var unused = producer.send(record, (written, realFailure) -> report.run());
+            var _ = producer.send(record, (written, realFailure) -> report.run());
         } else {
             report.run();
         }

@@ -49,7 +49,7 @@ final class OrdersFeed implements AutoCloseable {
     }
 
     private void send(String topic, String key, String value) {
-        var unused = producer.send(new ProducerRecord<>(topic, key, value)); // a failure prevents the commit
+        var _ = producer.send(new ProducerRecord<>(topic, key, value)); // a failure prevents the commit
     }
 
     @Override

@@ -143,7 +143,7 @@ final class RefusedLoginsTest {
         settings.put("max.in.flight.requests.per.connection", 1); // a new leader can reject only the first batch
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int record = 0; record < records; record++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(topic, partitions.applyAsInt(record), Integer.toString(record), VALUE));
             }
         }
@@ -169,7 +169,7 @@ final class RefusedLoginsTest {
     private void refuseLoginsOnce(String user) {
         if (!hasRefused.getAndSet(true)) {
             cluster.refuseLogins(SECOND_BROKER, user, true);
-            var unused = mended.completeAsync(
+            var _ = mended.completeAsync(
                     () -> {
                         cluster.refuseLogins(SECOND_BROKER, user, false);
                         return true;

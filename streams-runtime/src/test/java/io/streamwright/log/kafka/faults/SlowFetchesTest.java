@@ -31,7 +31,7 @@ final class SlowFetchesTest {
                 var producer =
                         new KafkaProducer<>(cluster.directSettings(), new StringSerializer(), new StringSerializer())) {
             cluster.createTopic(partition.topic(), 1);
-            var unused = producer.send(new ProducerRecord<>(partition.topic(), "old"));
+            var _ = producer.send(new ProducerRecord<>(partition.topic(), "old"));
             cluster.decideRequests(
                     "reader", type -> type == ApiKeys.FETCH ? Fate.delayed(Duration.ofSeconds(7)) : Fate.DELIVERED);
             Map<String, Object> settings = cluster.settingsOf("reader");

@@ -42,7 +42,7 @@ final class WireProxy implements Closeable {
     WireProxy(int brokerPort, BiFunction<String, ApiKeys, Fate> fates) throws IOException {
         this.brokerPort = brokerPort;
         this.fates = fates;
-        var unused = threads.submit(this::accept);
+        var _ = threads.submit(this::accept);
     }
 
     String address() {
@@ -52,7 +52,7 @@ final class WireProxy implements Closeable {
     private Void accept() throws IOException {
         while (true) {
             Socket client = listener.accept();
-            var unused = threads.submit(() -> forwardRequests(client));
+            var _ = threads.submit(() -> forwardRequests(client));
         }
     }
 
@@ -62,7 +62,7 @@ final class WireProxy implements Closeable {
                 Socket broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort)) {
             client.setTcpNoDelay(true);
             broker.setTcpNoDelay(true);
-            var unused = threads.submit(() -> forwardResponses(broker, client, inFlight));
+            var _ = threads.submit(() -> forwardResponses(broker, client, inFlight));
             for (String user = ""; ; ) {
                 byte[] request = read(client);
                 ApiKeys type = ApiKeys.forId(ByteBuffer.wrap(request).getShort(API_KEY_AT));

@@ -35,7 +35,7 @@ final class ShopServices implements AutoCloseable {
         server = HttpServer.create(
                 new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), BACKLOG);
         server.setExecutor(request -> {
-            var unused = responses.schedule(request, random.nextInt(MAX_DELAY_MS), TimeUnit.MILLISECONDS);
+            var _ = responses.schedule(request, random.nextInt(MAX_DELAY_MS), TimeUnit.MILLISECONDS);
         });
         server.createContext("/price", exchange -> respond(exchange, ShopServices::priced));
         server.createContext(

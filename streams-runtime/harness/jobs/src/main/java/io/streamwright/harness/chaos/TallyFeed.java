@@ -59,7 +59,7 @@ final class TallyFeed implements Closeable {
         for (int written = 0; written < count; written++) {
             String id = topic + "/" + ids.size();
             ids.add(id);
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topic, partition, id, keys.get(ids.size() % keys.size())),
                     (place, failure) -> {
                         if (failure != null) {

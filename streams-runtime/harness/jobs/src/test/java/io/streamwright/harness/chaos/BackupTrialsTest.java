@@ -171,7 +171,7 @@ final class BackupTrialsTest {
     }
 
     private void send(String key, String value) {
-        var unused = producer.send(new ProducerRecord<>(Counters.INPUT, key, value)); // a loss shows in the rows
+        var _ = producer.send(new ProducerRecord<>(Counters.INPUT, key, value)); // a loss shows in the rows
     }
 
     /** Also begins a new measurement of the silence. */

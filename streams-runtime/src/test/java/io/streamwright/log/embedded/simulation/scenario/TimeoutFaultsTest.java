@@ -30,7 +30,7 @@ class TimeoutFaultsTest {
     private static final int A_DAY_MS = 86_400_000;
 
     /** A fault in the middle of a client's transaction. */
-    private interface Situation extends BiConsumer<Scenario, Actor> {}
+    interface Situation extends BiConsumer<Scenario, Actor> {}
 
     private static Named<Situation> situation(String name, Situation situation) {
         return Named.of(name, situation);
