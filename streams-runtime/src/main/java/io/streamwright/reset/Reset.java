@@ -183,12 +183,19 @@ final class Reset {
         }
     }
 
-    /** Returns the record after a full reset. The next start takes each output of a table for new, and asks to mend one that has records. */
+    /**
+     * Returns the record after a full reset. The next start takes each output of a table for new, and asks to mend one that has records.
+     * A shadow has written only copies, which the switch checks.
+     */
     private Deployment recordOfNothing() {
         Deployment before = inventory.deployment();
-        return before.outputs().isEmpty() && before.outputNames().isEmpty()
-                ? Deployment.EMPTY
-                : Deployment.EMPTY.withOutputs(Map.of());
+        boolean hasNoOutputs = isOfShadow()
+                || (before.outputs().isEmpty() && before.outputNames().isEmpty());
+        return hasNoOutputs ? Deployment.EMPTY : Deployment.EMPTY.withOutputs(Map.of());
+    }
+
+    private boolean isOfShadow() {
+        return application.readImage().role() == DeploymentImage.Role.SHADOW;
     }
 
     /** Returns the record after a partial reset. The next start checks the stores that stay as before, and takes the others for new. */
@@ -198,7 +205,7 @@ final class Reset {
         Map<String, StateDescription> staying =
                 new HashMap<>(Maps.filterValues(before.stores(), store -> !topics.contains(store.topic())));
         topics.forEach(topic -> staying.remove(StateDescription.nameOfTopic(application.id(), topic)));
-        if (application.readImage().role() == DeploymentImage.Role.SHADOW) {
+        if (isOfShadow()) {
             staying.remove(EditMarks.NAME); // a switch would take them for proof that the edits are still there
         }
         Deployment next = before.withStores(

@@ -12,6 +12,7 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.mend.SimulatedMend;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -88,6 +89,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
         reset(original);
         original.deploy(original.blueprint());
         write();
+        SimulatedMend.run(original, "out"); // as the start after a reset asks
         restore(lacking);
         startShadow(sums(this::failing));
         assertAsks("partial-state", "app was reset or rescaled, or restored to before the shadow's savepoint");
