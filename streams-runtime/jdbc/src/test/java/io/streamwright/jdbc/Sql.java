@@ -42,6 +42,6 @@ record Sql(String url) {
     }
 
     Sql as(String user, String password) {
-        return new Sql(url.replaceFirst("\\?.*", "?user=" + user + "&password=" + password));
+        return new Sql(url.replaceFirst("user=.*", "user=" + user + "&password=" + password));
     }
 }

@@ -74,8 +74,8 @@ public final class LocalMariaDb extends LocalDatabase {
         return url("examples");
     }
 
-    /** Returns the URL of a database of this server. */
+    /** Returns the URL of a database of this server, which has no TLS. */
     public String url(String database) {
-        return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=admin&password=" + password;
+        return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?sslMode=disable&user=admin&password=" + password;
     }
 }
