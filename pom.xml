@@ -350,7 +350,7 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.7.0</version>
                     <configuration>
-                        <argLine>${surefire.argLine} ${jqwik.options}</argLine>
+                        <argLine>--enable-native-access=ALL-UNNAMED ${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
@@ -366,7 +366,7 @@
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.7.0</version>
                     <configuration>
-                        <argLine>${surefire.argLine} ${jqwik.options}</argLine>
+                        <argLine>--enable-native-access=ALL-UNNAMED ${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>

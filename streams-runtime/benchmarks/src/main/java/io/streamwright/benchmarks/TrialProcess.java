@@ -28,6 +28,7 @@ final class TrialProcess implements AutoCloseable {
         logFile = trial.directory().resolve("engine.log");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + trial.directory()));
         if (trial.mode() == Trial.Mode.FAILING) {
             command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");

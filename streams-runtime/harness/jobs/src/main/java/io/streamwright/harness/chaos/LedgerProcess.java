@@ -48,6 +48,7 @@ final class LedgerProcess implements AutoCloseable {
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(JAVA);
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(JVM_OPTIONS);
         command.addAll(List.of("-Dstreamwright.home=" + home, "-cp", build.classPath()));
         command.addAll(arguments);
