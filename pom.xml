@@ -102,6 +102,8 @@
         <groups>!(${integration.tags})</groups>
         <skipTests>false</skipTests>
         <skipQuickTests>${skipTests}</skipQuickTests>
+        <!-- Failsafe does not read skipTests. -->
+        <skipITs>${skipTests}</skipITs>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <quick.totalsOnly>true</quick.totalsOnly>
         <jqwik.options/>
