@@ -107,6 +107,19 @@ final class SwitchQuestionsTest extends SwitchFixture {
     }
 
     @Test
+    void originalWasResetAndNotMended_asksAboutItsOutput() {
+        startOriginal(sums(in -> in), 1);
+        original.stop(false);
+        reset(original);
+        original.deploy(original.blueprint());
+        write();
+        restore(save());
+        startShadow(sums(in -> in));
+
+        assertAsks("uncorrected", "output out may keep outdated rows");
+    }
+
+    @Test
     void originalIsResetAndKeepsItsOffsets_asks() {
         startOriginal(sums(in -> in), 1);
         restore(save());
