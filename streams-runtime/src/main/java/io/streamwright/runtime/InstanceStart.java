@@ -102,6 +102,7 @@ final class InstanceStart {
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
         deleteReplacedState();
         topics.lookUpOutputs(verified.isShadow());
+        steps.run("write the deployment topic", verified.deployment()::requireRecordable);
         Joined joined = joinGroup(member, participant, remainsInGroup);
 
         DiskSpaceWait diskSpace = useStateDirectory(joined);

@@ -112,6 +112,11 @@ final class SimulatedTopics implements LogTopics {
     }
 
     @Override
+    public boolean lacksReplicas(TopicPartition partition) {
+        return !get(partition).isWritable();
+    }
+
+    @Override
     public boolean hasMembers(String groupId) {
         return groups.containsKey(groupId) && !groups.get(groupId).instanceIds().isEmpty();
     }
