@@ -103,8 +103,8 @@ public interface GroupCommitSupport {
 
     /**
      * Returns a job that writes the markers that the log has skipped in some topics, or in a group's offsets. It fences no producer, and
-     * leaves running transactions alone. One thread must run it every few seconds, because a marker is written only once it has stayed
-     * missing. A run may block for a few seconds.
+     * leaves running transactions alone. One thread must run it every few seconds, because it looks only at partitions that have stayed
+     * blocked. A run may block for a few seconds.
      *
      * @param transactionalIds selects the ids to repair, whose writers must {@link #settle} them before each transaction
      * @return empty if the log skips no markers

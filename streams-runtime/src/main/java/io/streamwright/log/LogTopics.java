@@ -443,7 +443,7 @@ public interface LogTopics {
     }
 
     /**
-     * Writes the end markers that brokers have skipped in a topic, with the outcomes that the coordinators have. It takes
+     * Writes the end markers that brokers have skipped in a topic, where the coordinators prove the outcomes. It takes
      * ALTER on the cluster, READ on the topic and DESCRIBE on the transactional ids.
      *
      * @param abortsUnknown whether to abort the transactions that have ended, but whose outcome is forgotten
@@ -452,6 +452,18 @@ public interface LogTopics {
      */
     default boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report) {
         return true;
+    }
+
+    /**
+     * Writes the skipped marker of one transaction, with an outcome that an administrator has found out. It takes the ACLs of
+     * {@link #repairMarkers}.
+     *
+     * @return a line that says what was written
+     * @throws IllegalArgumentException if no open transaction begins at that offset, or its coordinator shows that it is running or
+     *     had the other outcome
+     */
+    default String endTransaction(TopicPartition partition, long firstOffset, boolean commits) {
+        throw new IllegalArgumentException("this log skips no markers, so none can be written to " + partition);
     }
 
     /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * partitions that the application writes, and writes the markers that the application's ended transactions lack.</b> That opens and
  * fences no id, so it does not matter whether the writer still runs.
  *
- * <p>That takes about 15 s, and needs READ on the topic, or on {@code __consumer_offsets} for offsets. Without ALTER on the cluster, the
+ * <p>That takes about 10 s, and needs READ on the topic, or on {@code __consumer_offsets} for offsets. Without ALTER on the cluster, the
  * instance logs the command that repairs the partition.
  */
 final class MarkerSweeps {

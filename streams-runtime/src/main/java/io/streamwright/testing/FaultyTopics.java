@@ -289,4 +289,9 @@ final class FaultyTopics implements LogTopics {
     public boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report) {
         return topics.repairMarkers(topic, abortsUnknown, report);
     }
+
+    @Override
+    public String endTransaction(TopicPartition partition, long firstOffset, boolean commits) {
+        return topics.endTransaction(partition, firstOffset, commits);
+    }
 }

@@ -5,8 +5,11 @@ import io.streamwright.cli.launch.UsageException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionListing;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
@@ -31,6 +34,20 @@ final class TransactionsCommand implements Runnable {
     Optional<String> repaired = Optional.empty();
 
     @Option(
+            names = "--commit",
+            paramLabel = "PARTITION=OFFSET",
+            description =
+                    "With --repair, commit the transaction that is open from this offset on. This cannot be undone.")
+    Map<Integer, Long> committed = new TreeMap<>();
+
+    @Option(
+            names = "--abort",
+            paramLabel = "PARTITION=OFFSET",
+            description =
+                    "With --repair, abort the transaction that is open from this offset on. This cannot be undone.")
+    Map<Integer, Long> aborted = new TreeMap<>();
+
+    @Option(
             names = "--abort-unknown",
             description =
                     "With --repair, also abort transactions whose outcome is forgotten. If they were committed, their records are lost.")
@@ -42,8 +59,11 @@ final class TransactionsCommand implements Runnable {
 
     @Override
     public void run() {
-        if (abortsUnknown && repaired.isEmpty()) {
-            throw new UsageException("--abort-unknown needs --repair");
+        if (repaired.isEmpty() && (abortsUnknown || !committed.isEmpty() || !aborted.isEmpty())) {
+            throw new UsageException("--commit, --abort and --abort-unknown need --repair");
+        }
+        if (!Collections.disjoint(committed.entrySet(), aborted.entrySet())) {
+            throw new UsageException("--commit and --abort name the same transaction");
         }
         repaired.ifPresentOrElse(this::repair, this::list);
     }
@@ -53,12 +73,22 @@ final class TransactionsCommand implements Runnable {
             if (log.topics().describe(topic).isEmpty()) {
                 throw new UsageException("topic " + topic + " does not exist");
             }
+            committed.forEach((number, offset) -> end(log, new TopicPartition(topic, number), offset, true));
+            aborted.forEach((number, offset) -> end(log, new TopicPartition(topic, number), offset, false));
             if (!log.topics().repairMarkers(topic, abortsUnknown, streams.out()::println)) {
                 throw new UsageException("transactions with an unknown outcome stay open in " + topic
-                        + ". Run this with DESCRIBE on all transactional ids. If you know that one was aborted, add"
-                        + " --abort-unknown, or use kafka-transactions.sh abort if its id has expired");
+                        + ". They may still be running. Run this again when all brokers are in sync, with DESCRIBE on all"
+                        + " transactional ids. If they remain, see docs/operate/kafka.md#skipped-markers");
             }
             streams.out().println("topic " + topic + " lacks no marker");
+        }
+    }
+
+    private void end(LogClient log, TopicPartition partition, long firstOffset, boolean commits) {
+        try {
+            streams.out().println(log.topics().endTransaction(partition, firstOffset, commits));
+        } catch (IllegalArgumentException refused) {
+            throw new UsageException(String.valueOf(refused.getMessage()));
         }
     }
 

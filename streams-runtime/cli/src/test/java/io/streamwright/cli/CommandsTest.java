@@ -223,6 +223,8 @@ final class CommandsTest {
         assertThat(succeed("transactions")).containsPattern("app-reset .* CompleteCommit");
         assertThat(succeed("transactions --open")).hasLineCount(1);
         assertThat(succeed("transactions --repair t")).contains("topic t lacks no marker");
+        assertThat(run("transactions --repair t --commit 0=1", "").err).contains("skips no markers");
+        assertThat(run("transactions --abort 0=1", "").err).contains("need --repair");
     }
 
     @Test

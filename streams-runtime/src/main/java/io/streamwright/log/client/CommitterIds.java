@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
  */
 public final class CommitterIds {
     private static final String SUFFIX = "-[^-]*-committer-[0-9]+";
-    private static final Pattern ANY = Pattern.compile(".+" + SUFFIX);
 
     private CommitterIds() {}
 
@@ -25,9 +24,5 @@ public final class CommitterIds {
     /** Returns the id under which all commands write for an application. No instance opens it. */
     public static String ofCommands(String applicationId) {
         return applicationId + "-reset";
-    }
-
-    public static boolean isShared(String transactionalId) {
-        return ANY.matcher(transactionalId).matches();
     }
 }

@@ -109,17 +109,20 @@ final class BlockedPartitions {
                 partitions.describable(Set.of(partition)).isEmpty()
                         ? Optional.empty()
                         : KafkaFailures.unlessRefused(() -> repair.find(partition));
+        boolean hasTimedOut = ageMs - ABORT_INTERVAL_MS >= transactionTimeoutMs.get();
         for (MarkerRepair.Open transaction : open.orElse(List.of())) {
-            if (transaction.hangs()) {
-                String finding = "Readers of " + partition + " are blocked: " + transaction.describe(partition)
-                        + ", but a broker skipped its marker. To repair that, " + MarkerRepair.advice(partition);
+            if (transaction.hangs()
+                    || (hasTimedOut
+                            && transaction.state() == MarkerRepair.State.UNCONFIRMED
+                            && transaction.firstOffset() == stableOffset)) {
+                String finding = "Readers of " + partition + " are blocked: " + transaction.explain();
                 if (isUnsettled.test(transaction.owner())) {
                     return Optional.of(finding);
                 }
                 warn(partition, finding);
             }
         }
-        if (open.isEmpty() && ageMs - ABORT_INTERVAL_MS >= transactionTimeoutMs.get()) {
+        if (open.isEmpty() && hasTimedOut) {
             warn(
                     partition,
                     "Readers of " + partition + " have waited " + ageMs / 1_000 + " s for the transaction at offset "

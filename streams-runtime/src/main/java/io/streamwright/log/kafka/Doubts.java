@@ -52,6 +52,13 @@ final class Doubts {
         return doubt == null ? Set.of() : doubt.partitions;
     }
 
+    private static boolean isSame(TransactionDescription one, @Nullable TransactionDescription other) {
+        return other != null
+                && other.state() == one.state()
+                && other.producerEpoch() == one.producerEpoch()
+                && other.transactionStartTimeMs().equals(one.transactionStartTimeMs());
+    }
+
     /** The state of one id. */
     final class Doubt {
 
@@ -74,7 +81,7 @@ final class Doubts {
         /** Notes the transaction that the coordinator has completed. Another process may have used the id since the last check. */
         void completed(TransactionDescription transaction, boolean isOfCommitter) {
             hasSpare = isOfCommitter;
-            if (!MarkerRepair.isSame(transaction, last)) {
+            if (!isSame(transaction, last)) {
                 endOffsets.clear();
                 last = transaction;
             }

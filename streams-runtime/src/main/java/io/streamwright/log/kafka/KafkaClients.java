@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static org.apache.kafka.clients.CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 import static org.apache.kafka.clients.CommonClientConfigs.CLIENT_ID_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.RETRIES_CONFIG;
 
 import com.google.common.base.Splitter;
 import io.streamwright.ClassLoading;
@@ -56,6 +57,7 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     private final AdminPool pool;
     private final List<FurtherAdmin> pooled = new ArrayList<>();
     private final FurtherAdmin purgeAdmin;
+    private final FurtherAdmin singleAttemptAdmin;
     private final KnownBrokers brokers;
 
     /**
@@ -77,6 +79,9 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
             pooled.add(new FurtherAdmin(this, Integer.toString(number + 1), settings.admin()));
         }
         this.purgeAdmin = new FurtherAdmin(this, "purge", settings.backgroundAdmin());
+        Map<String, Object> withoutRetries = settings.backgroundAdmin();
+        withoutRetries.put(RETRIES_CONFIG, 0);
+        this.singleAttemptAdmin = new FurtherAdmin(this, "abort", withoutRetries);
         this.pool = new AdminPool(admin, count -> background.execute(() -> connectFurtherAdmins(count)), clock);
         this.brokers = new KnownBrokers(admin(), clock);
         background.execute(brokers::follow);
@@ -106,6 +111,11 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
      */
     Supplier<Admin> purgeAdmin() {
         return purgeAdmin;
+    }
+
+    /** Returns an admin client that repeats no request, and is closed with this. */
+    Supplier<Admin> singleAttemptAdmin() {
+        return singleAttemptAdmin;
     }
 
     /** Returns how long a response takes at least; 0 if that is not known yet. */
@@ -240,6 +250,7 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     public void close() {
         brokers.close();
         purgeAdmin.close();
+        singleAttemptAdmin.close();
         pooled.forEach(FurtherAdmin::close);
         admin.close(Duration.ZERO);
     }

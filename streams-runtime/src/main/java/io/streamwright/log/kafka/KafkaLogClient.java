@@ -91,7 +91,7 @@ final class KafkaLogClient implements LogClient {
         this.clock = clock;
         this.admin = clients.admin();
         this.requests = new AdminRequests(admin, settings.adminTimeoutMs(), clients::roundTripMs, clock);
-        this.ends = new TransactionEnds(requests, clock);
+        this.ends = new TransactionEnds(requests, clients.singleAttemptAdmin(), clock);
         this.transactionLog = new TransactionLogCheck(admin, requests.timeoutMs());
         NewTopics newTopics = new NewTopics(clock);
         this.topics = new KafkaTopics(

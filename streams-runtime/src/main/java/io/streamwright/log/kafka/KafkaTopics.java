@@ -505,14 +505,27 @@ record KafkaTopics(
 
     @Override
     public boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report) {
-        boolean isComplete = true;
         int count = partitionCount(topic);
-        try {
+        return repairing(topic, repair -> {
+            boolean isComplete = true;
             for (int number = 0; number < count; number++) {
-                isComplete &= new MarkerRepair(admin, requests.timeoutMs())
-                        .repair(new TopicPartition(topic, number), abortsUnknown, report);
+                isComplete &= repair.repair(new TopicPartition(topic, number), abortsUnknown, report);
             }
             return isComplete;
+        });
+    }
+
+    @Override
+    public String endTransaction(TopicPartition partition, long firstOffset, boolean commits) {
+        if (partition.partition() < 0 || partition.partition() >= partitionCount(partition.topic())) {
+            throw new IllegalArgumentException("partition " + partition + " does not exist");
+        }
+        return repairing(partition.topic(), repair -> repair.end(partition, firstOffset, commits));
+    }
+
+    private <T> T repairing(String topic, Function<MarkerRepair, T> action) {
+        try {
+            return action.apply(new MarkerRepair(requests));
         } catch (AuthorizationException refused) {
             throw acls.explainCluster(acls.explainTopic(refused, AclOperation.READ, Set.of(topic)), AclOperation.ALTER);
         }

@@ -461,6 +461,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     private CommitResult commit(OpenTransaction open) {
         throwFailureOf(open);
+        open.targets().commitRequested();
         try {
             producer.commitTransaction();
         } catch (TimeoutException | InterruptException noResponse) {

@@ -3,60 +3,70 @@ package io.streamwright.log.kafka;
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.client.CommitterIds;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
-/** Finds the transactions that are open in a partition although their coordinator has ended them. Thread-safe. */
-record MarkerRepair(Admin admin, int timeoutMs) {
-
-    /** Returns the remedy for a skipped marker, as the end of a sentence. */
-    static String advice(TopicPartition partition) {
-        return "let an administrator run: streamwright transactions --repair " + partition.topic();
-    }
-
-    /** Returns whether a transaction that is open in a partition can be the one whose outcome the coordinator has. */
-    static boolean isLast(TransactionDescription last, ProducerState open) {
-        // The end of a transaction adds at most one to the epoch.
-        return last.state() == TransactionState.EMPTY || open.producerEpoch() >= last.producerEpoch() - 1;
-    }
-
-    /** Returns whether two descriptions of an id show the same transaction, in the same state. */
-    static boolean isSame(TransactionDescription one, @Nullable TransactionDescription other) {
-        return other != null
-                && other.state() == one.state()
-                && other.producerEpoch() == one.producerEpoch()
-                && other.transactionStartTimeMs().equals(one.transactionStartTimeMs());
-    }
+/**
+ * Finds the transactions that are open in a partition although their coordinator has ended them.
+ *
+ * <p>A marker decides a transaction for good, and any answer may be stale: a broker that is cut off from the controller goes on
+ * describing the ids that it used to coordinate (KAFKA-21181). <b>Rule: an outcome counts only if the epochs tie it to the open
+ * transaction.</b> Under transaction version 2, each transaction has its own epoch, and its end adds one. So a complete transaction
+ * that is described with epoch n wrote its records with epoch n - 1, however old the answer is. Such a marker cannot end a later
+ * transaction either, because a leader refuses it once it has seen a later epoch.
+ *
+ * <p>Open records with the described epoch or a later one may belong to a running transaction. Under version 1, where transactions
+ * share an epoch, a skipped marker looks the same, so it is left to an administrator.
+ *
+ * <p>Thread-safe.
+ */
+record MarkerRepair(AdminRequests requests) {
+    private static final String GUIDE = "docs/operate/kafka.md#skipped-markers";
 
     /** Implements {@link io.streamwright.log.LogTopics#repairMarkers} for one partition. */
     boolean repair(TopicPartition partition, boolean abortsUnknown, Consumer<String> report) {
         boolean isComplete = true;
         for (Open open : find(partition)) {
-            boolean commits = open.state() == State.COMMITTED;
-            boolean isWritten =
-                    commits || open.state() == State.ABORTED || (open.state() == State.FORGOTTEN && abortsUnknown);
-            if (isWritten) {
-                EndMarkers.write(admin, partition, open.producer(), commits, timeoutMs);
+            if (open.hasOutcome() || (abortsUnknown && open.state() == State.FORGOTTEN)) {
+                report.accept(end(open, open.state() == State.COMMITTED));
+            } else {
+                isComplete &= open.state() == State.RUNNING;
+                report.accept(open.describe());
             }
-            isComplete &= isWritten || open.state() == State.RUNNING;
-            report.accept(open.describe(partition)
-                    + (isWritten ? ": wrote its " + (commits ? "commit" : "abort") + " marker" : ""));
         }
         return isComplete;
+    }
+
+    /** Implements {@link io.streamwright.log.LogTopics#endTransaction}. */
+    String end(TopicPartition partition, long firstOffset, boolean commits) {
+        Open open = find(partition).stream()
+                .filter(each -> each.firstOffset() == firstOffset)
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no open transaction begins at offset " + firstOffset + " of " + partition));
+        if (open.state() == State.RUNNING || open.state() == (commits ? State.ABORTED : State.COMMITTED)) {
+            throw new IllegalArgumentException(open.describe() + ", so no marker was written");
+        }
+        return end(open, commits);
+    }
+
+    /** Writes a marker, and returns a line that says so. */
+    String end(Open open, boolean commits) {
+        EndMarkers.write(requests.admin(), open.partition(), open.producer(), commits, requests.timeoutMs());
+        return open.describe() + ": wrote its " + (commits ? "commit" : "abort") + " marker";
     }
 
     /** Returns the transactions that were open in a partition both before and after their coordinators were asked. */
@@ -65,18 +75,17 @@ record MarkerRepair(Admin admin, int timeoutMs) {
         if (before.isEmpty()) {
             return List.of();
         }
-        Map<Long, Open> found = new HashMap<>(
-                Maps.transformValues(before, open -> new Open("producer " + open.producerId(), open, State.UNLISTED)));
-        List<String> ids = KafkaFailures.awaitAllBrokers(
-                        () -> admin.listTransactions(new ListTransactionsOptions().filterProducerIds(before.keySet()))
-                                .all())
+        Map<Long, Open> found = new HashMap<>(Maps.transformValues(
+                before, open -> new Open("producer " + open.producerId(), partition, open, State.UNLISTED)));
+        List<String> ids = KafkaFailures.awaitAllBrokers(() -> requests.admin()
+                        .listTransactions(new ListTransactionsOptions().filterProducerIds(before.keySet()))
+                        .all())
                 .stream()
                 .map(listed -> listed.transactionalId())
                 .toList();
-        await(admin.describeTransactions(ids).all())
+        await(requests.admin().describeTransactions(ids).all())
                 .forEach((id, last) -> found.computeIfPresent(
-                        last.producerId(),
-                        (any, open) -> new Open(id, open.producer(), stateOf(id, last, partition, open.producer()))));
+                        last.producerId(), (_, open) -> judge(id, last, partition, open.producer())));
         Map<Long, ProducerState> after = openIn(partition);
         found.values()
                 .removeIf(open -> Optional.ofNullable(after.get(open.producer().producerId()))
@@ -88,46 +97,86 @@ record MarkerRepair(Admin admin, int timeoutMs) {
     }
 
     private Map<Long, ProducerState> openIn(TopicPartition partition) {
-        return await(admin.describeProducers(Set.of(partition)).partitionResult(partition)).activeProducers().stream()
+        return await(requests.admin().describeProducers(Set.of(partition)).partitionResult(partition))
+                .activeProducers()
+                .stream()
                 .filter(producer -> producer.currentTransactionStartOffset().isPresent())
                 .collect(Collectors.toMap(ProducerState::producerId, producer -> producer));
     }
 
-    static State stateOf(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
+    /** Returns what a description of an id proves about an open transaction of its producer. */
+    Open judge(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
+        return new Open(id, partition, open, stateOf(last, partition, open, this::hasVersion2));
+    }
+
+    /** The protocol does not tell which version a producer uses, so this client stands for it. */
+    private boolean hasVersion2() {
+        var options = new DescribeFeaturesOptions().timeoutMs(requests.timeoutMs());
+        return VersionedCalls.HAS_TRANSACTION_VERSION_2
+                && KafkaFailures.unlessRefused(() ->
+                                await(requests.admin().describeFeatures(options).featureMetadata()))
+                        .map(features -> features.finalizedFeatures().get("transaction.version"))
+                        .filter(version -> version.maxVersionLevel() >= 2)
+                        .isPresent();
+    }
+
+    static State stateOf(
+            TransactionDescription last, TopicPartition partition, ProducerState open, BooleanSupplier hasVersion2) {
+        int epochsBehind = last.producerEpoch() - open.producerEpoch();
+        boolean isListed = last.topicPartitions().contains(partition);
+        State untied = epochsBehind > 0 ? State.FORGOTTEN : State.UNCONFIRMED;
         return switch (last.state()) {
-            case COMPLETE_COMMIT -> isLast(last, open) ? State.COMMITTED : State.FORGOTTEN;
-            case COMPLETE_ABORT -> isLast(last, open) ? State.ABORTED : State.FORGOTTEN;
-            // A shared committer's unsettled id is fenced only to abort. Another may have been reopened after a commit.
-            case EMPTY -> CommitterIds.isShared(id) ? State.ABORTED : State.FORGOTTEN;
+            case COMPLETE_COMMIT, COMPLETE_ABORT -> {
+                State outcome = last.state() == TransactionState.COMPLETE_COMMIT ? State.COMMITTED : State.ABORTED;
+                yield epochsBehind == 1 && hasVersion2.getAsBoolean() ? outcome : untied;
+            }
             // The coordinator no longer lists a partition that it has skipped, while the other markers are pending.
-            case PREPARE_COMMIT, PREPARE_ABORT ->
-                isLast(last, open) || last.topicPartitions().contains(partition) ? State.RUNNING : State.FORGOTTEN;
-            default -> last.topicPartitions().contains(partition) ? State.RUNNING : State.FORGOTTEN;
+            case PREPARE_COMMIT, PREPARE_ABORT -> isListed || epochsBehind == 1 ? State.RUNNING : untied;
+            case ONGOING, PREPARE_EPOCH_FENCE -> isListed ? State.RUNNING : untied;
+            case EMPTY -> untied;
+            case UNKNOWN -> State.UNCONFIRMED;
         };
     }
 
     /** A transaction that is open in a partition. */
-    record Open(String owner, ProducerState producer, State state) {
+    record Open(String owner, TopicPartition partition, ProducerState producer, State state) {
         long firstOffset() {
             return producer.currentTransactionStartOffset().orElseThrow();
         }
 
-        boolean hangs() {
-            return state != State.RUNNING && state != State.UNLISTED;
+        boolean hasOutcome() {
+            return state == State.COMMITTED || state == State.ABORTED;
         }
 
-        String describe(TopicPartition partition) {
+        /** Returns whether it has ended, so that its marker was skipped. */
+        boolean hangs() {
+            return hasOutcome() || state == State.FORGOTTEN;
+        }
+
+        String describe() {
             return "the transaction of " + owner + " at offset " + firstOffset() + " of " + partition + " "
                     + state.text;
         }
+
+        /** Returns the finding for a transaction that blocks readers, with its remedy. */
+        String explain() {
+            return describe()
+                    + (hangs() ? ", but a broker skipped" : ", and a broker may have skipped")
+                    + " its marker (KAFKA-20734). "
+                    + (hasOutcome()
+                            ? "Let an administrator run: streamwright transactions --repair " + partition.topic()
+                            : "An administrator must find out its outcome: see " + GUIDE);
+        }
     }
 
-    /** What the coordinator says about such a transaction. */
+    /** What the coordinator's answer proves about such a transaction. */
     enum State {
         RUNNING("is still running"),
+        /** The answer is stale, or the producer uses transaction version 1 and the marker was skipped. */
+        UNCONFIRMED("is not listed by its coordinator, whose answer may be stale"),
         COMMITTED("was committed"),
         ABORTED("was aborted"),
-        FORGOTTEN("has ended with an outcome that its coordinator has forgotten"),
+        FORGOTTEN("has ended with an outcome that its coordinator does not show"),
         UNLISTED("has an id that has expired, or that this user may not describe");
 
         private final String text;

@@ -3,7 +3,9 @@ package io.streamwright.log.kafka;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.kafka.MarkerRepair.Open;
 import io.streamwright.log.kafka.MarkerRepair.State;
@@ -27,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A run takes at most two {@code ListOffsets} to each leader. Only a partition whose last stable offset has stayed behind its end
  * since the run before is asked for its transactions.
  *
- * <p>A marker is written only if two runs in a row find it missing. A writer that still has the id repairs it sooner, and then begins its
- * next transaction, which a second marker could end.
+ * <p>A marker is written only if {@link MarkerRepair} proves its outcome. It then does no harm if a writer repairs the same transaction.
  *
  * <p>Confined to one thread.
  */
@@ -37,6 +38,9 @@ final class MarkerSweep implements Runnable {
 
     /** Brokers log each denied request, so a refused one is repeated only after this time. */
     private static final long RETRY_MS = 300_000;
+
+    /** A transaction that its coordinator does not list is reported after so many runs, since a stale broker soon catches up. */
+    private static final int RUNS_UNTIL_REPORT = 12;
 
     private final PartitionLeaders leaders;
     private final OpenPartitions partitions;
@@ -48,7 +52,7 @@ final class MarkerSweep implements Runnable {
             .build();
 
     private Map<TopicPartition, Long> stableOffsets = Map.of();
-    private Set<Hanging> hanging = Set.of();
+    private Multiset<Start> runsUnconfirmed = HashMultiset.create();
 
     MarkerSweep(
             PartitionLeaders leaders,
@@ -65,14 +69,19 @@ final class MarkerSweep implements Runnable {
 
     @Override
     public void run() {
-        Set<Hanging> before = hanging;
-        hanging = new HashSet<>();
+        Multiset<Start> before = runsUnconfirmed;
+        runsUnconfirmed = HashMultiset.create();
         for (TopicPartition partition : partitions.describable(blocked())) {
-            for (Open open : findHanging(partition)) {
-                var found = new Hanging(partition, open.firstOffset());
-                hanging.add(found);
-                if (before.contains(found)) {
-                    end(partition, open);
+            for (Open open : findOwn(partition)) {
+                var start = new Start(partition, open.firstOffset());
+                if (open.state() == State.UNCONFIRMED) {
+                    runsUnconfirmed.add(start, before.count(start) + 1);
+                }
+                if (open.hasOutcome()) {
+                    end(open);
+                } else if (open.hangs() || runsUnconfirmed.count(start) >= RUNS_UNTIL_REPORT) {
+                    refused.put(partition, true);
+                    LOG.error("readers are blocked: {}", open.explain());
                 }
             }
         }
@@ -97,10 +106,10 @@ final class MarkerSweep implements Runnable {
         return blocked;
     }
 
-    private List<Open> findHanging(TopicPartition partition) {
+    private List<Open> findOwn(TopicPartition partition) {
         try {
             return repair.find(partition).stream()
-                    .filter(open -> open.hangs() && ids.test(open.owner()))
+                    .filter(open -> ids.test(open.owner()))
                     .toList();
         } catch (KafkaException failure) {
             LOG.debug("cannot tell whose transaction is open in {}", partition, failure);
@@ -111,28 +120,16 @@ final class MarkerSweep implements Runnable {
         }
     }
 
-    private void end(TopicPartition partition, Open open) {
-        String finding = open.describe(partition) + ", but a broker skipped its marker (KAFKA-20734)";
-        if (open.state() == State.FORGOTTEN) {
-            refused.put(partition, true);
-            LOG.error("{}. Its readers wait; see docs/operate/kafka.md#skipped-markers", finding);
-            return;
-        }
+    private void end(Open open) {
         try {
-            EndMarkers.write(
-                    repair.admin(), partition, open.producer(), open.state() == State.COMMITTED, repair.timeoutMs());
-            LOG.warn("{}; the marker was written", finding);
+            LOG.warn("{}, which a broker had skipped (KAFKA-20734)", repair.end(open, open.state() == State.COMMITTED));
         } catch (KafkaException failure) {
             if (Refusals.isRefusal(failure)) {
-                refused.put(partition, true);
+                refused.put(open.partition(), true);
             }
-            LOG.error(
-                    "{}, and it cannot be written: {}. Its readers wait, so {}",
-                    finding,
-                    failure.toString(),
-                    MarkerRepair.advice(partition));
+            LOG.error("this application cannot write a marker ({}): {}", failure.toString(), open.explain());
         }
     }
 
-    private record Hanging(TopicPartition partition, long firstOffset) {}
+    private record Start(TopicPartition partition, long firstOffset) {}
 }

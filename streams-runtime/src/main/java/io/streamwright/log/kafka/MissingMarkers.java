@@ -11,9 +11,10 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.kafka.Doubts.Doubt;
+import io.streamwright.log.kafka.MarkerRepair.Open;
+import io.streamwright.log.kafka.MarkerRepair.State;
 import io.streamwright.log.kafka.OpenPartitions.Survey;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.admin.ProducerState;
@@ -59,14 +61,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Invariant: no id is opened, and none begins a transaction, before it has been {@link #settle}d:</b> the leaders
  * have shown that its last transaction is closed. A transaction that is open in a partition is therefore the id's last,
- * and the coordinator still has its outcome. Only a fence makes the coordinator forget it, and that is used only to
- * abort. There are two proofs:
+ * and the coordinator still has its outcome. There are two proofs:
  *
  * <ul>
  *   <li>After a commit of a writer that still has the id, each last stable offset has passed the committed records. A
  *       leader moves it only once the marker is replicated, so the coordinator need not be asked.
  *   <li>Otherwise the coordinator has completed the transaction, and after that no leader lists it as open. A marker that
- *       is missing then is written. {@link Doubts} has the rule for leaders that list no transactions.
+ *       is missing then is written if {@link MarkerRepair} can prove its outcome, and otherwise the id stays in doubt.
+ *       {@link Doubts} has the rule for leaders that list no transactions.
  * </ul>
  *
  * <p>The first proof takes one {@code ListOffsets} to each leader, and one for the group's partition of
@@ -74,15 +76,8 @@ import org.slf4j.LoggerFactory;
  * if a leader has acknowledged records without an offset.
  *
  * <p>After a restart, the last transaction's partitions are unknown. So a committer checks all outputs and internal topics, and a task with
- * its own id those that it writes. That includes orphaned topics, and at the first start of a deployment the outputs that it drops. A skipped
- * marker is not repaired in these cases:
- *
- * <ul>
- *   <li>Its topic was chosen per record or by a handler, before a crash.
- *   <li>With {@code transaction.scope=task}, it is in the output of a crashed task whose number the next version gives to another.
- *   <li>Its transaction was the last of a producer id, which is one in 32,767.
- *   <li>A release without this check has reused the transactional id.
- * </ul>
+ * its own id those that it writes. That includes orphaned topics, and at the first start of a deployment the outputs that it drops.
+ * docs/operate/kafka.md#what-the-check-misses lists the limits.
  *
  * <p>Thread-safe.
  */
@@ -95,8 +90,6 @@ final class MissingMarkers {
     /** How long a new doubt is waited out. The transactions of other instances normally end well within this time. */
     private static final int DOUBT_WAIT_MS = 1_000;
 
-    private static final int MIN_ABORT_WAIT_MS = 1_000;
-    private static final int LOOKUPS_PER_ABORT = 4;
     private static final long FIRST_PAUSE_MS = 5;
     private static final long REPORT_INTERVAL_MS = 60_000;
 
@@ -104,6 +97,8 @@ final class MissingMarkers {
     static final int MAX_CLOSED_WRITERS = 2_048;
 
     private final AdminRequests requests;
+    private final Supplier<Admin> singleAttempts;
+    private final MarkerRepair repair;
     private final Clock clock;
     private final PartitionLeaders leaders;
     private final Doubts doubts;
@@ -133,18 +128,16 @@ final class MissingMarkers {
     /** Once the cluster has described a transaction, an error no longer means that it lacks the request. */
     private volatile boolean hasDescribed;
 
-    MissingMarkers(AdminRequests requests, Clock clock) {
+    /** @param singleAttempts supplies an admin client that repeats no request */
+    MissingMarkers(AdminRequests requests, Supplier<Admin> singleAttempts, Clock clock) {
         this.requests = requests;
+        this.singleAttempts = singleAttempts;
+        this.repair = new MarkerRepair(requests);
         this.clock = clock;
         this.leaders = new PartitionLeaders(requests, clock);
         this.doubts = new Doubts(leaders, clock);
         this.partitions = new OpenPartitions(requests, leaders);
-        this.blocked = new BlockedPartitions(
-                leaders,
-                partitions,
-                new MarkerRepair(requests.admin(), requests.timeoutMs()),
-                doubts::isAwaited,
-                clock);
+        this.blocked = new BlockedPartitions(leaders, partitions, repair, doubts::isAwaited, clock);
         this.stable = new StableOffsets(leaders, partitions, clock);
     }
 
@@ -155,11 +148,7 @@ final class MissingMarkers {
     /** See {@link GroupCommitSupport#markerSweep}. */
     Runnable sweep(Predicate<String> ids, Set<String> topics, String group) {
         return new MarkerSweep(
-                leaders,
-                partitions,
-                new MarkerRepair(requests.admin(), requests.timeoutMs()),
-                ids,
-                () -> partitions.of(WriterLoad.UNKNOWN, topics, Optional.of(group)));
+                leaders, partitions, repair, ids, () -> partitions.of(WriterLoad.UNKNOWN, topics, Optional.of(group)));
     }
 
     /** Returns false if the cluster has refused to describe transactions, so that settling an id proves nothing. */
@@ -307,7 +296,7 @@ final class MissingMarkers {
                 Doubt doubt = requireNonNull(states.get(id));
                 open.addAll(doubt.awaited());
                 doubt.completed(last, areOfCommitters);
-                checks.add(new Check(id, last, doubt, open));
+                checks.add(new Check(id, last, known != null && !known.isCommitRequested(), doubt, open));
             });
             askLeaders(checks);
             checks.stream()
@@ -343,11 +332,11 @@ final class MissingMarkers {
                         .filter(producer ->
                                 producer.producerId() == check.last().producerId())
                         .findAny()
-                        .map(producer -> writeMarker(check.id(), check.last(), partition, producer))
+                        .map(producer -> writeMarker(check, partition, producer))
                         .orElse(Marker.PRESENT);
                 switch (marker) {
                     case PRESENT -> check.open().remove(partition);
-                    case LEFT_TO_ADMINISTRATOR -> inDoubt.add(partition);
+                    case IN_DOUBT -> inDoubt.add(partition);
                     case PENDING -> {}
                 }
             }
@@ -394,7 +383,6 @@ final class MissingMarkers {
         for (long pauseMs = FIRST_PAUSE_MS; !pending.isEmpty() && clock.monotonicMs() < endMs; pauseMs *= 2) {
             Pause.forMs(pauseMs); // also at first: the markers of a commit follow its response
             unsettled.keySet().removeAll(pending);
-            long askedMs = clock.monotonicMs();
             Map<String, TransactionDescription> described = describe(pending, timeout, unsettled);
             boolean hadAborted = !aborted.isEmpty();
             Set<String> ongoing = new HashSet<>();
@@ -413,7 +401,7 @@ final class MissingMarkers {
                 }
             });
             if (!ongoing.isEmpty()) {
-                abort(ongoing, clock.monotonicMs() - askedMs, unsettled);
+                abort(ongoing, unsettled);
                 if (!hadAborted) { // its markers get the full wait
                     endMs = clock.monotonicMs() + COMPLETION_WAIT_MS;
                 }
@@ -453,62 +441,52 @@ final class MissingMarkers {
     }
 
     /**
-     * Aborts by a fence, because a producer's own abort would wait for its records, which may be waiting for a partition. The
-     * call would go on until the markers are written, so it gets only the time that it needs to reach the coordinator.
+     * Aborts by a fence, because a producer's own abort would wait for its records, which may be waiting for a partition.
      *
-     * @param lookupMs how long the same coordinators have just taken to respond
+     * <p>The coordinator aborts at the first request, and asks the client to try again. That second request would erase the outcome,
+     * which a skipped marker needs. So each id has a call with a single attempt, which normally fails.
      */
-    private void abort(Set<String> ids, long lookupMs, Map<String, Set<TopicPartition>> unsettled) {
-        long timeoutMs = Math.min(requests.timeoutMs(), Math.max(MIN_ABORT_WAIT_MS, LOOKUPS_PER_ABORT * lookupMs));
-        requests.admin()
-                .fenceProducers(ids, new FenceProducersOptions().timeoutMs((int) timeoutMs))
-                .fencedProducers()
-                .forEach((id, fenced) -> {
-                    try {
-                        await(fenced);
-                    } catch (AuthorizationException refused) { // the producer will report it
-                        LOG.debug("the open transaction of {} may not be aborted", id, refused);
-                        unsettled.remove(id);
-                    } catch (ApiException failure) { // the coordinator's state shows what has become of it
-                        LOG.debug("the abort of {} has not completed", id, failure);
-                    }
-                });
+    private void abort(Set<String> ids, Map<String, Set<TopicPartition>> unsettled) {
+        Admin admin;
+        try {
+            admin = singleAttempts.get();
+        } catch (RetriableException noClient) {
+            LOG.debug("the open transactions of {} cannot be aborted yet", ids, noClient);
+            return;
+        }
+        var options = new FenceProducersOptions().timeoutMs(requests.timeoutMs());
+        Maps.toMap(ids, id -> admin.fenceProducers(Set.of(id), options).all()).forEach((id, fenced) -> {
+            try {
+                await(fenced);
+            } catch (AuthorizationException refused) { // the producer will report it
+                LOG.debug("the open transaction of {} may not be aborted", id, refused);
+                unsettled.remove(id);
+            } catch (ApiException failure) { // the coordinator's state shows what has become of it
+                LOG.trace("the fence of {} has not completed", id, failure);
+            }
+        });
     }
 
-    /** Writes the marker that an open transaction lacks, if this client can. */
-    private Marker writeMarker(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
-        if (!MarkerRepair.isSame(
-                last,
-                describe(Set.of(id), Duration.ofMillis(requests.timeoutMs()), new HashMap<>())
-                        .get(id))) {
-            return Marker.PENDING; // another instance uses the id, and this may be its running transaction
+    /** Writes the marker that an open transaction lacks, if its outcome is proven and this client can. */
+    private Marker writeMarker(Check check, TopicPartition partition, ProducerState producer) {
+        Open open = check.wasAbortedByFence(producer)
+                ? new Open(check.id(), partition, producer, State.ABORTED)
+                : repair.judge(check.id(), check.last(), partition, producer);
+        if (open.state() == State.FORGOTTEN) {
+            report(open.explain());
         }
-        String hanging = "a transaction of " + id + " hangs in " + partition + " from offset "
-                + open.currentTransactionStartOffset().orElseThrow()
-                + ", because a broker skipped its marker (KAFKA-20734)";
-        if (!MarkerRepair.isLast(last, open)) {
-            report(hanging
-                    + ". The id was used again, so its outcome is only in the coordinator's log. If it was aborted, "
-                    + MarkerRepair.advice(partition) + " --abort-unknown");
-            return Marker.LEFT_TO_ADMINISTRATOR;
-        }
-        boolean commits = last.state() == TransactionState.COMPLETE_COMMIT;
-        if (denied.getIfPresent(partition) != null) {
-            return Marker.LEFT_TO_ADMINISTRATOR;
+        if (!open.hasOutcome() || denied.getIfPresent(partition) != null) {
+            return Marker.IN_DOUBT;
         }
         try {
-            EndMarkers.write(requests.admin(), partition, open, commits, requests.timeoutMs());
-            LOG.warn("{}; the missing {} marker was written", hanging, commits ? "commit" : "abort");
+            LOG.warn("{}, which a broker had skipped (KAFKA-20734)", repair.end(open, open.state() == State.COMMITTED));
             return Marker.PRESENT;
         } catch (KafkaException failure) {
             if (Refusals.isRefusal(failure)) {
                 denied.put(partition, true);
             }
-            report(hanging + ", and the marker cannot be written: " + failure + ". Its readers wait. It was "
-                    + (commits ? "committed, so do not abort it, but " : "aborted, so ")
-                    + MarkerRepair.advice(partition)
-                    + (last.state() == TransactionState.EMPTY && !CommitterIds.isShared(id) ? " --abort-unknown" : ""));
-            return failure instanceof RetriableException ? Marker.PENDING : Marker.LEFT_TO_ADMINISTRATOR;
+            report("this application cannot write a marker (" + failure + "): " + open.explain());
+            return failure instanceof RetriableException ? Marker.PENDING : Marker.IN_DOUBT;
         }
     }
 
@@ -521,18 +499,27 @@ final class MissingMarkers {
     /** The marker of a complete transaction in one partition. */
     private enum Marker {
         PRESENT,
-        /** A later check may find or write it. */
+        /** A broker has not responded. A later check may find or write it. */
         PENDING,
-        /** It is missing, and this client cannot write it. */
-        LEFT_TO_ADMINISTRATOR
+        /** It may be missing, and this client cannot write it. */
+        IN_DOUBT
     }
 
     /**
      * The check of one complete transaction.
      *
+     * @param isOwnAbort whether a writer of this client has begun the id's last transaction, and never asked for its commit
      * @param open the partitions in which it is not yet shown to be closed; shrinks during the check
      */
-    private record Check(String id, TransactionDescription last, Doubt doubt, Set<TopicPartition> open) {
+    private record Check(
+            String id, TransactionDescription last, boolean isOwnAbort, Doubt doubt, Set<TopicPartition> open) {
+        /** Returns whether the coordinator has ended this writer's own transaction by a new epoch, as in any transaction version. */
+        boolean wasAbortedByFence(ProducerState producer) {
+            return isOwnAbort
+                    && last.state() == TransactionState.COMPLETE_ABORT
+                    && last.producerEpoch() == producer.producerEpoch() + 1;
+        }
+
         void closeAt(Map<TopicPartition, Long> stableOffsets) {
             stableOffsets.forEach((partition, offset) -> {
                 if (doubt.isClosedAt(partition, offset)) {

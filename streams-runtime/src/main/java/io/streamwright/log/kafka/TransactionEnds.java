@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -45,10 +47,10 @@ final class TransactionEnds {
      */
     private final Map<String, TransactionTargets> deferred = new ConcurrentHashMap<>();
 
-    TransactionEnds(AdminRequests requests, Clock clock) {
+    TransactionEnds(AdminRequests requests, Supplier<Admin> singleAttempts, Clock clock) {
         this.requests = requests;
         this.clock = clock;
-        this.missingMarkers = new MissingMarkers(requests, clock);
+        this.missingMarkers = new MissingMarkers(requests, singleAttempts, clock);
     }
 
     /**

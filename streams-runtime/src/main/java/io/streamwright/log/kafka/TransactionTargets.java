@@ -16,6 +16,7 @@ final class TransactionTargets {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
     private volatile Optional<String> group = Optional.empty();
     private volatile long begunMs;
+    private volatile boolean commitRequested;
     private volatile boolean abandoned;
     private volatile Supplier<Boolean> stability = () -> false;
 
@@ -43,6 +44,15 @@ final class TransactionTargets {
     /** Returns the group whose offsets the transaction carries. */
     Optional<String> group() {
         return group;
+    }
+
+    /** Must be called before the request is sent. */
+    void commitRequested() {
+        commitRequested = true;
+    }
+
+    boolean isCommitRequested() {
+        return commitRequested;
     }
 
     void committed(Supplier<Boolean> becomesStable) {

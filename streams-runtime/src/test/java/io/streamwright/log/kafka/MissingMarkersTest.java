@@ -45,10 +45,13 @@ import org.apache.kafka.clients.admin.AbortTransactionResult;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.DescribeTransactionsResult;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Callback;
@@ -64,6 +67,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("broker")
 final class MissingMarkersTest {
@@ -166,15 +171,15 @@ final class MissingMarkersTest {
                     .isInstanceOf(TimeoutException.class)
                     .hasMessageContaining("[markers-committing-0], which are unavailable");
             assertThat(describe(committed).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
-            assertThat(describe(abandoned).state()).isEqualTo(TransactionState.EMPTY);
+            assertThat(describe(abandoned).state())
+                    .as("the abort has not erased its outcome")
+                    .isEqualTo(TransactionState.COMPLETE_ABORT);
             assertThat(GroupCommitSupport.of(successor).withOutcome(Sets.union(ids, Set.of("markers-unknown"))))
-                    .containsExactly(committing.transactionalId());
+                    .isEqualTo(ids);
 
             peer.start();
             await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(committed) + stableOffset(abandoned) >= 0);
-            assertThat(new MissingMarkers(
-                                    new AdminRequests(refusing, REQUEST_TIMEOUT_MS, Clock.system()), Clock.system())
-                            .settle(ids, both, Optional.empty()))
+            assertThat(markersWith(refusing).settle(ids, both, Optional.empty()))
                     .as("without the ACL")
                     .isEqualTo(waiting);
             assertThat(stableOffset(committed) + stableOffset(abandoned))
@@ -184,9 +189,8 @@ final class MissingMarkersTest {
                     .untilAsserted(
                             () -> assertThat(log.topics().skippedMarkers().get(partitionOf(committed)))
                                     .contains("was committed", "transactions --repair markers-committing"));
-            assertThat(log.topics().repairMarkers("markers-abandoning", false, line -> {}))
-                    .as("its outcome is forgotten")
-                    .isFalse();
+            assertThatThrownBy(() -> log.topics().endTransaction(partitionOf(committed), 0, /* commits= */ false))
+                    .hasMessageContaining("was committed, so no marker was written");
 
             begin(committed, "second");
             committed.flush().join();
@@ -239,9 +243,6 @@ final class MissingMarkersTest {
                     .markerSweep(id -> id.startsWith("swept-"), Set.of(topic), "group")
                     .orElseThrow();
 
-            sweep.run();
-            sweep.run();
-            await().atMost(LONG).until(stableOffset, offset -> offset == 0);
             await().atMost(LONG).until(() -> {
                 sweep.run();
                 return stableOffset.call() > 0;
@@ -263,6 +264,156 @@ final class MissingMarkersTest {
         } finally {
             KafkaFailures.await(admin.deleteTopics(Set.of(topic)).all());
             KafkaFailures.await(admin.unregisterBroker(PEER).all());
+        }
+    }
+
+    /** A fence leaves the same state after a commit as after an abort. */
+    @Test
+    void idsAreFencedAfterTheirMarkersWereSkipped_onlyAnAdministratorsOutcomeEndsThem() {
+        String topic = "markers-erased";
+        var partition = new TopicPartition(topic, 0);
+        Set<String> ids = Set.of("erased-a-committer-0", "erased-a-committer-1");
+        try (Producer<byte[], byte[]> committed = transactionalProducer("erased-a-committer-0");
+                Producer<byte[], byte[]> aborted = transactionalProducer("erased-a-committer-1");
+                KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
+            KafkaFailures.await(admin.createTopics(Set.of(new NewTopic(topic, Map.of(0, List.of(PEER)))))
+                    .all());
+            Callable<Long> stableOffset =
+                    () -> log.topics().stableOffsets(Set.of(partition)).get(partition);
+            await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
+            send(committed, topic, "committed");
+            send(aborted, topic, "aborted");
+            peer.stop();
+            committed.commitTransaction();
+            KafkaFailures.await(admin.fenceProducers(ids).all());
+            peer.start();
+            await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
+
+            GroupCommitSupport support = GroupCommitSupport.of(log);
+            await().atMost(LONG).until(() -> {
+                support.settle(ids, options(topic, LONG), "group");
+                return ids.stream().allMatch(id -> support.inDoubt(id).contains(partition));
+            });
+            assertThat(log.topics().repairMarkers(topic, false, _ -> {})).isFalse();
+            await().atMost(LONG).until(stableOffset, offset -> offset == 0);
+
+            assertThat(log.topics().endTransaction(partition, 0, /* commits= */ true))
+                    .contains("erased-a-committer-0", "wrote its commit marker");
+            assertThat(log.topics().endTransaction(partition, 1, /* commits= */ false))
+                    .contains("erased-a-committer-1", "wrote its abort marker");
+            assertThat(committedValues(topic)).containsExactly("committed");
+            await().atMost(LONG)
+                    .until(() ->
+                            support.settle(ids, options(topic, LONG), "group").isEmpty());
+        } finally {
+            KafkaFailures.await(admin.deleteTopics(Set.of(topic)).all());
+            KafkaFailures.await(admin.unregisterBroker(PEER).all());
+        }
+    }
+
+    /** The answers are those of a former coordinator, which has missed the id's later transactions. */
+    @ParameterizedTest
+    @EnumSource(names = {"EMPTY", "COMPLETE_ABORT", "COMPLETE_COMMIT"})
+    void coordinatorsAnswerIsStale_runningTransactionGetsNoMarker(TransactionState earlier) {
+        String id = "stale-" + earlier.name() + "-a-committer-0";
+        WriterOptions options = createTopic(id, LONG);
+        var partition = new TopicPartition(id, 0);
+        try (Producer<byte[], byte[]> producer = transactionalProducer(id)) {
+            if (earlier != TransactionState.EMPTY) {
+                send(producer, id, "earlier");
+                if (earlier == TransactionState.COMPLETE_COMMIT) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+            DescribeTransactionsResult stale = await().atMost(LONG)
+                    .until(
+                            () -> admin.describeTransactions(Set.of(id)),
+                            result ->
+                                    KafkaFailures.await(result.description(id)).state() == earlier);
+            send(producer, id, "running");
+            Map<TopicPartition, Long> ends = log.topics().endOffsets(Set.of(partition));
+            Admin misled = Proxies.around(
+                    Admin.class,
+                    admin,
+                    (method, _, call) -> method.equals("describeTransactions") ? stale : call.get());
+            MissingMarkers markers = markersWith(misled);
+            List<String> report = new ArrayList<>();
+
+            assertThat(markers.settle(Set.of(id), options, Optional.empty())).containsOnlyKeys(id);
+            assertThat(markers.inDoubt(id)).as("other ids may commit there").containsExactly(partition);
+            Runnable sweep = markers.sweep(id::equals, Set.of(id), "group");
+            IntStream.range(0, 3).forEach(_ -> sweep.run());
+            var command = new MarkerRepair(new AdminRequests(misled, REQUEST_TIMEOUT_MS, Clock.system()));
+            assertThat(command.repair(partition, /* abortsUnknown= */ true, report::add))
+                    .isFalse();
+
+            assertThat(report)
+                    .singleElement()
+                    .asString()
+                    .contains("may be stale")
+                    .doesNotContain("abort");
+            assertThat(log.topics().endOffsets(Set.of(partition))).isEqualTo(ends);
+            assertThatThrownBy(() -> log.topics().endTransaction(partition, ends.get(partition) - 1, true))
+                    .hasMessageContaining("is still running");
+            producer.commitTransaction();
+        }
+    }
+
+    /** Transactions then share an epoch, so that no answer is tied to one of them. */
+    @Test
+    @LongRuns.Only
+    void markersAreSkippedUnderTransactionVersion1_ownAbortIsWritten_andACommitNeedsTheAdministrator() {
+        try (KafkaBroker old = KafkaBroker.start(Map.of());
+                Admin oldAdmin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, old.address()))) {
+            var downgrade = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+            KafkaFailures.await(
+                    oldAdmin.updateFeatures(Map.of("transaction.version", downgrade), new UpdateFeaturesOptions())
+                            .all());
+            old.stop();
+            old.start();
+            try (LogClient client = Logs.open(old.address(), Map.of());
+                    TransactionalWriter committed = client.openWriter(options("committing", Duration.ofSeconds(15)));
+                    KafkaBroker peer = old.startPeer(PEER, Map.of())) {
+                TransactionalWriter abandoned = client.openWriter(options("abandoning", Duration.ofSeconds(15)));
+                Set<String> ids = Set.of("committing", "abandoning");
+                KafkaFailures.await(oldAdmin.createTopics(ids.stream()
+                                .map(id -> new NewTopic(id, Map.of(0, List.of(PEER))))
+                                .toList())
+                        .all());
+                for (TransactionalWriter writer : List.of(committed, abandoned)) {
+                    await().atMost(LONG)
+                            .ignoreExceptions()
+                            .until(() -> !client.topics()
+                                    .stableOffsets(Set.of(partitionOf(writer)))
+                                    .isEmpty());
+                    begin(writer, "first");
+                    writer.flush().join();
+                }
+                peer.stop();
+                committed.commit().join();
+                abandoned.close();
+                GroupCommitSupport support = GroupCommitSupport.of(client);
+                WriterOptions like = options("committing", Duration.ofSeconds(15));
+                assertThat(support.settle(ids, like, "group")).containsOnlyKeys(ids);
+                peer.start();
+
+                await().atMost(LONG)
+                        .untilAsserted(() ->
+                                assertThat(support.settle(ids, like, "group")).containsOnlyKeys("committing"));
+                await().atMost(LONG)
+                        .untilAsserted(() -> assertThat(
+                                        client.topics().skippedMarkers().get(partitionOf(committed)))
+                                .contains("at offset 0 of committing-0", "An administrator must find out its outcome"));
+                assertThat(client.topics().repairMarkers("committing", /* abortsUnknown= */ true, _ -> {}))
+                        .isFalse();
+                client.topics().endTransaction(partitionOf(committed), 0, /* commits= */ true);
+
+                assertThat(support.settle(ids, like, "group")).isEmpty();
+                assertThat(committedValues(old, "committing")).containsExactly("first");
+                assertThat(committedValues(old, "abandoning")).isEmpty();
+            }
         }
     }
 
@@ -487,8 +638,7 @@ final class MissingMarkersTest {
             return call.get();
         });
 
-        new MissingMarkers(new AdminRequests(late, REQUEST_TIMEOUT_MS, Clock.system()), Clock.system())
-                .takeOver(options, Set.of(), Optional.empty());
+        markersWith(late).takeOver(options, Set.of(), Optional.empty());
 
         assertThat(requests).hasValueGreaterThan(1);
     }
@@ -516,8 +666,7 @@ final class MissingMarkersTest {
             requests.incrementAndGet();
             return call.get();
         });
-        var markers =
-                new MissingMarkers(new AdminRequests(counting, REQUEST_TIMEOUT_MS, Clock.system()), Clock.system());
+        var markers = markersWith(counting);
         markers.begun("open", new TransactionTargets());
         for (int number = 0; number <= MissingMarkers.MAX_CLOSED_WRITERS; number++) {
             var last = new TransactionTargets();
@@ -550,6 +699,11 @@ final class MissingMarkersTest {
         assertThat(GroupCommitSupport.of(log).abandonedIds("gone", Set.of("present", "pod-1")))
                 .containsExactlyInAnyOrder("gone-idle-committer-1", "gone-dead-committer-5");
         dead.abort().join();
+    }
+
+    private static MissingMarkers markersWith(Admin admin) {
+        return new MissingMarkers(
+                new AdminRequests(admin, REQUEST_TIMEOUT_MS, Clock.system()), () -> admin, Clock.system());
     }
 
     private WriterOptions createTopic(String name, Duration transactionTimeout) {
@@ -592,6 +746,10 @@ final class MissingMarkersTest {
     }
 
     private List<String> committedValues(String topic) {
+        return committedValues(broker, topic);
+    }
+
+    private static List<String> committedValues(KafkaBroker broker, String topic) {
         try (TopicReader<String, String> reader =
                 TopicReader.open(broker.address(), topic, new StringDeserializer(), new StringDeserializer())) {
             return Streams.stream(reader.readAll()).map(ConsumerRecord::value).toList();

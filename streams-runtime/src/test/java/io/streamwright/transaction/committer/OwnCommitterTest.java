@@ -9,7 +9,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
@@ -87,7 +86,7 @@ final class OwnCommitterTest {
         Set<TopicPartition> output = Set.of(new TopicPartition("out", 0));
         return Proxies.around(GroupCommitSupport.class, support, (method, arguments, call) -> {
             if (method.equals("openSharedWriter")
-                    && CommitterIds.isShared(((WriterOptions) arguments[0]).transactionalId())) {
+                    && ((WriterOptions) arguments[0]).transactionalId().contains("-committer-")) {
                 denials.incrementAndGet();
                 throw new TransactionalIdAuthorizationException("denied");
             }
