@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ public final class DelayingProxy implements Closeable {
     private final ServerSocket listener = new ServerSocket(FreePorts.next(), 200, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private volatile Duration oneWay = Duration.ZERO;
+    private volatile CountDownLatch mended = new CountDownLatch(0);
 
     public DelayingProxy(int serverPort) throws IOException {
         run(threads, () -> {
@@ -40,6 +42,17 @@ public final class DelayingProxy implements Closeable {
         oneWay = roundTrip.dividedBy(2);
     }
 
+    /** Forwards nothing during an action. As in a broken network, the connections stay open, and their bytes arrive afterwards. */
+    public void cutOff(Runnable action) {
+        var cut = new CountDownLatch(1);
+        mended = cut;
+        try {
+            action.run();
+        } finally {
+            cut.countDown();
+        }
+    }
+
     private void serve(Socket client, int serverPort) throws IOException, InterruptedException {
         try (client;
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
@@ -54,6 +67,7 @@ public final class DelayingProxy implements Closeable {
             to.setTcpNoDelay(true);
             byte[] buffer = new byte[65_536];
             for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
+                mended.await();
                 byte[] bytes = Arrays.copyOf(buffer, length);
                 long arrivalNanos = System.nanoTime() + oneWay.toNanos();
                 run(inTransit, () -> {

@@ -4,11 +4,13 @@ import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.ProcessPause;
 import io.streamwright.harness.broker.LocalBroker.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +127,11 @@ public final class KafkaBroker implements AutoCloseable {
 
     public String endOfLog() {
         return broker.endOfLog();
+    }
+
+    /** Freezes its process for a time, as a long garbage collection would, and returns after that. */
+    public void pause(Duration length) {
+        unchecked(() -> ProcessPause.pause(broker.pid(), length));
     }
 
     public void stop() {

@@ -1,10 +1,13 @@
 package io.streamwright.log.kafka.faults;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Futures;
 import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.DelayingProxy;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.harness.broker.RefusableLogins;
 import io.streamwright.log.kafka.faults.WireProxy.Fate;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +32,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Two brokers with two replicas of everything. Applications log in with SASL/PLAIN, through a {@link WireProxy}, and each user has faults of its own.
- * The test has a listener without faults.
+ * The test has a listener without faults. Broker 1 is also the controller, and there is no authorizer. The brokers reach each other and the
+ * controller through links that can be cut.
  *
  * <p>Thread-safe.
  */
@@ -36,8 +41,9 @@ final class FaultyCluster implements AutoCloseable {
     static final List<Integer> BROKER_IDS = List.of(1, 2);
 
     private static final Map<String, String> SETTINGS = Map.of(
-            "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAULTY:SASL_PLAINTEXT",
-            "inter.broker.listener.name", "PLAINTEXT",
+            "listener.security.protocol.map",
+                    "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAULTY:SASL_PLAINTEXT,PEERS:PLAINTEXT,QUORUM:PLAINTEXT",
+            "inter.broker.listener.name", "PEERS",
             "default.replication.factor", "2",
             "offsets.topic.replication.factor", "2",
             "transaction.state.log.replication.factor", "2",
@@ -49,10 +55,20 @@ final class FaultyCluster implements AutoCloseable {
     private final List<KafkaBroker> brokers = new ArrayList<>();
     private final List<WireProxy> proxies = new ArrayList<>();
     private final Map<String, Function<ApiKeys, Fate>> fates = new ConcurrentHashMap<>();
+    private final List<DelayingProxy> linksFromPeers = new ArrayList<>();
+    private final DelayingProxy linkToController;
     private final Admin admin;
 
     FaultyCluster() throws IOException {
+        this(Map.of());
+    }
+
+    FaultyCluster(Map<String, String> brokerSettings) throws IOException {
+        int quorumPort = FreePorts.next();
+        linkToController = new DelayingProxy(quorumPort);
         for (int id : BROKER_IDS) {
+            int peersPort = FreePorts.next();
+            linksFromPeers.add(new DelayingProxy(peersPort));
             int port = FreePorts.next();
             var proxy = new WireProxy(
                     port,
@@ -61,12 +77,20 @@ final class FaultyCluster implements AutoCloseable {
             proxies.add(proxy);
             Map<String, String> settings = new HashMap<>(SETTINGS);
             settings.putAll(RefusableLogins.brokerSettings("FAULTY", Files.createDirectory(refusalsOf(id))));
-            settings.put("advertised.listeners", "FAULTY://" + proxy.address());
-            String listener = "FAULTY://127.0.0.1:" + port;
-            brokers.add(
-                    brokers.isEmpty()
-                            ? KafkaBroker.start(settings, listener)
-                            : brokers.get(0).startPeer(id, settings, listener));
+            settings.putAll(brokerSettings);
+            String listeners = "FAULTY://127.0.0.1:" + port + ",PEERS://127.0.0.1:" + peersPort;
+            String advertised = "FAULTY://" + proxy.address() + ",PEERS://127.0.0.1:"
+                    + linksFromPeers.getLast().port();
+            if (brokers.isEmpty()) {
+                settings.put("controller.listener.names", "CONTROLLER,QUORUM");
+                settings.put("advertised.listeners", advertised + ",QUORUM://127.0.0.1:" + linkToController.port());
+                brokers.add(KafkaBroker.start(settings, listeners, "QUORUM://127.0.0.1:" + quorumPort));
+            } else {
+                settings.put("controller.listener.names", "QUORUM");
+                settings.put("controller.quorum.voters", "1@127.0.0.1:" + linkToController.port());
+                settings.put("advertised.listeners", advertised);
+                brokers.add(brokers.getFirst().startPeer(id, settings, listeners));
+            }
         }
         admin = Admin.create(directSettings());
     }
@@ -95,7 +119,7 @@ final class FaultyCluster implements AutoCloseable {
         return admin;
     }
 
-    /** Creates a topic whose partitions are led by the brokers in turn. */
+    /** Creates a topic whose partitions are led by the brokers in turn, and waits until their leaders know it. */
     void createTopic(String name, int partitions) {
         Map<Integer, List<Integer>> replicas = IntStream.range(0, partitions)
                 .boxed()
@@ -103,6 +127,11 @@ final class FaultyCluster implements AutoCloseable {
                         number -> number, number -> number % 2 == 0 ? BROKER_IDS : Lists.reverse(BROKER_IDS)));
         Futures.getUnchecked(
                 admin.createTopics(List.of(new NewTopic(name, replicas))).all());
+        await("the leaders of " + name)
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> new CommittedRecords(this).endOffsets(name).size() == partitions);
     }
 
     Set<String> topics() {
@@ -136,6 +165,20 @@ final class FaultyCluster implements AutoCloseable {
         }
     }
 
+    /** Cuts broker 2 off from the controller during an action. It goes on serving clients with the metadata that it had. */
+    void cutOffFromController(Runnable action) {
+        linkToController.cutOff(action);
+    }
+
+    /** Keeps the other broker's fetches and markers from a broker during an action. */
+    void cutOffFromFollowers(int brokerId, Runnable action) {
+        linksFromPeers.get(brokerId - 1).cutOff(action);
+    }
+
+    void pause(int brokerId, Duration length) {
+        brokers.get(brokerId - 1).pause(length);
+    }
+
     /** Returns how many logins a broker has refused. */
     long refusedLogins(int brokerId) {
         return brokers.get(brokerId - 1).countLogLines("Invalid username or password");
@@ -145,6 +188,10 @@ final class FaultyCluster implements AutoCloseable {
     public void close() throws IOException {
         admin.close();
         brokers.forEach(KafkaBroker::close);
+        linkToController.close();
+        for (DelayingProxy link : linksFromPeers) {
+            link.close();
+        }
         for (WireProxy proxy : proxies) {
             proxy.close();
         }

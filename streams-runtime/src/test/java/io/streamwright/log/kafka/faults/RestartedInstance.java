@@ -1,10 +1,13 @@
 package io.streamwright.log.kafka.faults;
 
+import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.runtime.StreamsApp;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ final class RestartedInstance implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<?> ended;
+    private final List<String> stops = new CopyOnWriteArrayList<>();
     private volatile @Nullable StreamsApp app;
     private volatile @Nullable RuntimeException failedStart;
 
@@ -44,9 +48,13 @@ final class RestartedInstance implements AutoCloseable {
                     break;
                 }
             }
+            if (next.state().hasStartedOrFinishedShuttingDown()) {
+                stops.add("stopped in state " + next.state());
+            }
         } catch (RuntimeException failure) {
             LOG.info("a start has failed, and is repeated", failure);
             failedStart = failure;
+            stops.add(Throwables.getStackTraceAsString(failure));
         }
         if (!next.close(CLOSE_LIMIT)) {
             throw new AssertionError("the instance has not stopped within " + CLOSE_LIMIT);
@@ -59,6 +67,11 @@ final class RestartedInstance implements AutoCloseable {
             ended.join();
         }
         return Optional.ofNullable(app).filter(started -> started.state() == StreamsApp.State.RUNNING);
+    }
+
+    /** Returns why it had to be started again, for each time. */
+    List<String> stops() {
+        return List.copyOf(stops);
     }
 
     @Override
