@@ -29,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Reads an output beside its copy.
  *
+ * @param wholeOutputs those whose records from before the shadow's beginning are compared too
  * @param dueBelow the ends of both topics before the wait for both sides
  * @param recentBelow their ends after it
  * @param mayRepeat whether the original was restored or reset
@@ -37,6 +38,7 @@ record OutputScan(
         LogClient log,
         ShadowTopics names,
         ShadowRecord.Beginning beginning,
+        Set<String> wholeOutputs,
         Map<TopicPartition, Long> dueBelow,
         Map<TopicPartition, Long> recentBelow,
         BiFunction<String, LogRecord, byte[]> values,
@@ -88,7 +90,8 @@ record OutputScan(
 
     private Age ageOf(TopicPartition partition, boolean isCopy, long offset) {
         if (offset < dueBelow.getOrDefault(partition, 0L)) {
-            return isCopy || offset >= beginning.expectedFrom(partition) ? Age.DUE : Age.EARLY;
+            boolean isWhole = isCopy || wholeOutputs.contains(partition.topic());
+            return isWhole || offset >= beginning.expectedFrom(partition) ? Age.DUE : Age.EARLY;
         }
         return offset < recentBelow.getOrDefault(partition, 0L) ? Age.RECENT : Age.LATE;
     }

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.shadow.ShadowRecord;
+import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.TableOutput;
@@ -46,6 +48,9 @@ import org.slf4j.LoggerFactory;
  * <p>If the shadow began with a savepoint, the comparison covers the results since then, or since the shadow's first
  * start if the original was stopped for the savepoint. It then notices neither an event that the shadow repeats from
  * before, nor a missing result in a topic that is chosen for each record.
+ *
+ * <p>Without a savepoint, a table has only the rows that the shadow has written, so its output is compared whole. Events
+ * and windows are compared since the shadow's first start if it began behind the first record of any input.
  */
 public final class ShadowComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ShadowComparison.class);
@@ -154,16 +159,19 @@ public final class ShadowComparison {
             Map<TopicPartition, Long> due = log.topics().stableOffsets(application.partitionsOf(both));
             lag.await();
             time.sleepMs(settleTime.toMillis());
+            Deployment deployment = application.readImage().deployment();
             var scan = new OutputScan(
                     log,
                     names,
                     shadow.beginning(),
+                    shadow.beginning().hasState()
+                            ? Set.of()
+                            : Sets.difference(tablesWithoutWindows(deployment), events),
                     due,
                     log.topics().endOffsets(application.partitionsOf(both)),
                     values,
                     mayHaveRepeated(log, shadow.original()));
-            Map<String, TableOutput> tables =
-                    application.readImage().deployment().outputs().orElse(Map.of());
+            Map<String, TableOutput> tables = deployment.outputs().orElse(Map.of());
             List<ComparedOutput> results = new ArrayList<>();
             for (String output : outputs) {
                 progress.accept("reading " + output + " and its copy");
@@ -179,6 +187,11 @@ public final class ShadowComparison {
             }
             return results;
         }
+    }
+
+    private static Set<String> tablesWithoutWindows(Deployment deployment) {
+        return Maps.filterValues(deployment.outputTopics(), topic -> !topic.hasWindows())
+                .keySet();
     }
 
     /** A restore or reset makes an application write its events again. */

@@ -347,6 +347,37 @@ final class ShadowTest {
         assertThat(counts(comparison())).isEqualTo(Map.of(AGREES, 1L, DIFFERS, 1L, MISSING_IN_SHADOW, 1L));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void shadowBeginsBehindTheFirstRecords_hasEarlierRowsOnlyFromASavepoint(boolean hasState)
+            throws InterruptedException {
+        Function<String, Topology> dropping = dropped -> topology(builder -> builder.<String, String>stream("in")
+                .filterNot((key, value) -> value.equals(dropped))
+                .toTable(Materialized.as("all"))
+                .filter((key, value) -> !value.equals("x"), Materialized.as("kept"))
+                .toStream()
+                .to("out"));
+        harness.write("in", "deleted", "1", "b", "1", "c", "1");
+        harness.runToEnd(dropping.apply(""));
+        if (hasState) {
+            restore(save(), SHADOW);
+        } else {
+            ApplicationReset.of(harness.settings(SHADOW))
+                    .reading(Set.of("in"), StartingPoint.latest())
+                    .run();
+        }
+        runShadow(dropping.apply("x"));
+
+        harness.write("in", "deleted", "x");
+        harness.runToEnd(dropping.apply(""));
+        runShadow(dropping.apply("x"));
+
+        assertThat(harness.read(copy("out"))).isEmpty();
+        assertThat(counts(comparison()))
+                .isEqualTo(hasState ? Map.of(MISSING_IN_SHADOW, 1L) : Map.of(AGREES, 1L, MISSING_IN_SHADOW, 2L));
+    }
+
     @Test
     @Tag("slow")
     void reset_keepsItAShadow_andItsEarlierOutputIsNotCompared() throws InterruptedException {
