@@ -258,6 +258,23 @@ final class BatchOracleTest {
         check(seed, EARLIER_LIFETIME + ",SWITCHES", directory);
     }
 
+    /** Add each fresh seed that fails. It loses its history when the generator changes, so its cause also needs a direct test. */
+    @ParameterizedTest(name = "seed={0}{1}")
+    @Tag("slow")
+    @LongRuns.Only
+    @CsvSource({
+        "847580797, ',LIFETIME'",
+        "960025790, ',LIFETIME'",
+        "244664625, ',LIFETIME,SWITCHES'",
+        "270108049, ',LIFETIME,SWITCHES'"
+    })
+    @KafkaNames.OddSeeds
+    void seedThatOnceFailed_passes(
+            long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, moreFeatures, directory);
+    }
+
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
