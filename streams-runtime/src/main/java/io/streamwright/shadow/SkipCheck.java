@@ -14,6 +14,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.change.command.History;
+import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
@@ -124,10 +125,8 @@ final class SkipCheck {
     }
 
     private void compare(Skips theirs, Skips own, boolean correctsAll) {
-
-        if (theirs.replays.containsValue(ReplayState.QUEUED) || own.replays.containsValue(ReplayState.QUEUED)) {
-            ask("replayed dead letters are still queued. Try again when the tasks have taken them");
-        }
+        askAboutQueued(original, theirs);
+        askAboutQueued(shadow, own);
         Predicate<HashCode> wasRead = readByShadow().or(own.all::contains);
         // A savepoint has the ids of the replays before it. Each later one must be of a record that the shadow has read
         // itself.
@@ -154,6 +153,21 @@ final class SkipCheck {
         if (!skipped.isEmpty()) {
             ask("the shadow has skipped " + skipped.size() + " records for which " + original.id()
                     + " has no waiting dead letter. " + adviceOn(skipped, theirs));
+        }
+    }
+
+    /** Waiting helps only if a task reads the topic of a queued record. */
+    private void askAboutQueued(Party side, Skips skips) {
+        Set<String> queued = new TreeSet<>(skips.queuedTopics.values());
+        Set<String> unread = Sets.difference(
+                queued, Inventory.topicsOf(side.drain().offsets().keySet()));
+        if (!unread.isEmpty()) {
+            ask("replayed dead letters are queued for topics " + unread + ", which " + side.id()
+                    + " no longer reads. If their results are needed, first deploy a version that reads those topics");
+        }
+        if (unread.size() < queued.size()) {
+            ask("replayed dead letters of " + side.id()
+                    + " are still queued. Try again when the tasks have taken them");
         }
     }
 
@@ -257,6 +271,9 @@ final class SkipCheck {
         final Set<Failure> replayed = new HashSet<>();
         final Map<HashCode, ReplayState> replays = new HashMap<>();
 
+        /** The source of each replay that is still queued. */
+        final Map<HashCode, String> queuedTopics = new HashMap<>();
+
         /** The other applications that have skipped each record. */
         final SetMultimap<HashCode, String> otherIds = HashMultimap.create();
 
@@ -273,7 +290,12 @@ final class SkipCheck {
                 side.settledEnds(Set.of(queue.name()))
                         .forEach((partition, end) ->
                                 CommittedScan.scan(side.application.log(), partition, end, entry -> {
-                                    replays.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry));
+                                    HashCode id = ReplayTopic.idOf(entry);
+                                    replays.put(id, ReplayTopic.stateOf(entry));
+                                    queuedTopics.remove(id);
+                                    queue.queuedIn(entry)
+                                            .ifPresent(replay -> queuedTopics.put(
+                                                    id, replay.source().topic()));
                                     return true;
                                 }));
             }

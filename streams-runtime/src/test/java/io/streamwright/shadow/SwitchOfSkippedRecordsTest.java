@@ -8,6 +8,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.savepoint.RestoreOptions;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,32 @@ final class SwitchOfSkippedRecordsTest extends SwitchFixture {
         write(1000);
 
         assertThat(values("out")).endsWith(1111L);
+    }
+
+    @Test
+    void replayIsQueuedForATopicThatIsNoLongerRead_asksWithoutAdviceToWait() {
+        startOriginal(
+                builder -> failing(builder.<String, Long>stream("in").repartition(Repartitioned.as("former")))
+                        .to("out"),
+                11,
+                BAD);
+        original.stop(false);
+        isFixed = true;
+        original.deadLetters().replay(any -> true);
+        original.deploy(build(builder -> builder.stream("in").to("out")));
+        startShadow(builder -> builder.stream("in").to("out"));
+
+        assertThatThrownBy(() -> run(tool()))
+                .hasMessageContainingAll("--accept dead-letters", "app no longer reads", "app-former-repartition")
+                .hasMessageNotContaining("Try again");
+
+        original.stop(false);
+        original.deploy(build(builder ->
+                builder.stream("in").repartition(Repartitioned.as("former")).to("out")));
+        original.awaitReplays();
+        run(tool());
+
+        assertThat(values("out")).containsExactly(11L, BAD);
     }
 
     @Test

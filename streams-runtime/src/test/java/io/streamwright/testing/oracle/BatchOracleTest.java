@@ -266,7 +266,8 @@ final class BatchOracleTest {
         "847580797, ',LIFETIME'",
         "960025790, ',LIFETIME'",
         "244664625, ',LIFETIME,SWITCHES'",
-        "270108049, ',LIFETIME,SWITCHES'"
+        "270108049, ',LIFETIME,SWITCHES'",
+        "1045308854, ',LIFETIME,SWITCHES'"
     })
     @KafkaNames.OddSeeds
     void seedThatOnceFailed_passes(
