@@ -184,10 +184,16 @@ public final class AssignorPlacement implements TaskPlacement {
         }
     }
 
+    /** Leaves out a task if the offset of one of its changelogs is unknown. */
     private Map<TaskId, Long> sumsByTask(Map<TopicPartition, Long> known) {
         Map<TaskId, Long> sums = new HashMap<>();
-        tasks.forEach((id, task) -> changelogs(task)
-                .forEach(changelog -> sums.merge(id, known.getOrDefault(changelog.topicPartition(), 0L), Long::sum)));
+        tasks.forEach((id, task) -> {
+            if (changelogs(task).allMatch(changelog -> known.containsKey(changelog.topicPartition()))) {
+                changelogs(task)
+                        .forEach(changelog ->
+                                sums.merge(id, known.getOrDefault(changelog.topicPartition(), 0L), Long::sum));
+            }
+        });
         return sums;
     }
 
@@ -245,7 +251,7 @@ public final class AssignorPlacement implements TaskPlacement {
     public interface Ends {
 
         /**
-         * Returns the end offset of each changelog.
+         * Returns the end offset of each changelog that responds.
          *
          * @param sources the changelogs that are also source topics, which end at the committed offset
          * @throws KafkaException if the lookup fails

@@ -30,14 +30,15 @@ public final class GroupFormat {
      * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
      * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
      * a member. Version 3 adds no fields. Version 4 adds the hosts of routed queries.
-     * Version 5 adds the moving tasks to assignments.
+     * Version 5 adds the moving tasks to assignments, and version 6 the readiness to subscriptions.
      */
-    private static final short VERSION = 5;
+    private static final short VERSION = 6;
 
     private static final short WITH_FINGERPRINT = 2;
 
     private static final short WITH_QUERY_HOSTS = 4;
     private static final short WITH_MOVING_TASKS = 5;
+    private static final short WITH_READINESS = 6;
 
     private GroupFormat() {}
 
@@ -64,6 +65,7 @@ public final class GroupFormat {
             out.writeUTF(state.stop());
             out.writeUTF(state.instance().fingerprint());
             out.writeUTF(state.instance().queryHost());
+            out.writeUTF(state.readiness().name());
         });
     }
 
@@ -92,7 +94,8 @@ public final class GroupFormat {
             String fingerprint = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             String queryHost = version >= WITH_QUERY_HOSTS ? in.readUTF() : "";
             var instance = new Instance(process, workers, host, rack, tags, fingerprint, queryHost);
-            return new MemberState(instance, generation, held, positions, stop);
+            Readiness readiness = version >= WITH_READINESS ? Readiness.valueOf(in.readUTF()) : Readiness.READY;
+            return new MemberState(instance, generation, held, positions, stop, readiness);
         });
     }
 

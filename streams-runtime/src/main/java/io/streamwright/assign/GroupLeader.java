@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Maps;
 import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,12 +28,23 @@ import org.slf4j.LoggerFactory;
  * <p>A task that moves stays unassigned until its owner has closed it and requested another rebalance. All other tasks
  * keep running.
  *
+ * <p><b>Rule: a member takes no task until it has finished its start.</b> So whatever a start waits for, or fails at, concerns no
+ * running task. Tasks that no member runs may be <i>reserved</i> for a starting member, so that they return to their state after a
+ * restart, and are spread when all instances start together. They count as moving. The member requests a rebalance when it is
+ * ready, or when they have waited too long: see {@link Readiness}.
+ *
+ * @param tasks supplies the application's tasks
  * @param placement decides which member should run each task
  * @param matching supplies the topics that matched the source patterns when {@code placement} last ran
  * @param fingerprint the hash of this instance's topology, with which {@link TopologyAgreement} detects
  *     incompatible members
  */
-public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String fingerprint) {
+public record GroupLeader(
+        Supplier<Set<TaskId>> tasks,
+        TaskPlacement placement,
+        Supplier<Set<String>> matching,
+        Clock clock,
+        String fingerprint) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeader.class);
 
     private static final String REFUSAL =
@@ -70,11 +83,17 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
 
     private Map<String, MemberAssignment> share(Map<String, MemberState> members) {
         Map<TaskId, String> holders = holders(members);
-        Placement placed = placement.place(withoutDuplicateClaims(members, holders));
+        Placement placed = place(withoutDuplicateClaims(members, holders), holders);
         Map<String, Set<TaskId>> active = new TreeMap<>();
         Map<String, Set<TaskId>> standby = new TreeMap<>();
         Set<TaskId> moving = new HashSet<>();
+        Map<String, Set<TaskId>> reserved = new TreeMap<>();
         members.forEach((member, state) -> {
+            if (!state.isReady()) {
+                reserved.put(member, placed.active(member));
+                moving.addAll(placed.active(member));
+                return;
+            }
             Set<TaskId> now = new HashSet<>();
             Set<TaskId> copies = new HashSet<>(placed.standby(member));
             for (TaskId task : placed.active(member)) {
@@ -91,12 +110,13 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
             standby.put(member, copies);
         });
         LOG.info(
-                "rebalance of {} instances, {}: tasks={} standbys={} moving={}",
+                "rebalance of {} instances, {}: tasks={} standbys={} moving={} starting={}",
                 members.size(),
                 reason(members, placed, holders.keySet()),
                 active,
                 standby,
-                moving);
+                moving,
+                reserved.keySet());
         Map<String, Set<TaskId>> activeByHost = byHost(members, active, Instance::host);
         Map<String, Set<TaskId>> standbyByHost = byHost(members, standby, Instance::host);
         var group = new GroupTasks(
@@ -108,19 +128,33 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
                 .orElse("");
         Map<String, Duration> nextRebalances = nextRebalances(placed, standby);
         Map<String, MemberAssignment> parts = new HashMap<>();
-        active.forEach((member, tasks) -> parts.put(
-                member,
-                new MemberAssignment(
-                        tasks,
-                        standby.getOrDefault(member, Set.of()),
-                        activeByHost,
-                        standbyByHost,
-                        nextRebalances.getOrDefault(member, Duration.ZERO),
-                        stop,
-                        matching.get(),
-                        "",
-                        group)));
+        members.keySet()
+                .forEach(member -> parts.put(
+                        member,
+                        new MemberAssignment(
+                                active.getOrDefault(member, reserved.getOrDefault(member, Set.of())),
+                                standby.getOrDefault(member, Set.of()),
+                                activeByHost,
+                                standbyByHost,
+                                nextRebalances.getOrDefault(member, Duration.ZERO),
+                                stop,
+                                matching.get(),
+                                "",
+                                group)));
         return parts;
+    }
+
+    /** The assignor learns of a starting member only if there are tasks to reserve, or it would rearrange the running ones for it. */
+    private Placement place(Map<String, MemberState> members, Map<TaskId, String> holders) {
+        Set<String> ready = Maps.filterValues(members, MemberState::isReady).keySet();
+        if (ready.isEmpty()) {
+            return new Placement(Map.of(), Map.of(), Optional.empty());
+        }
+        boolean reserves = !holders.keySet().containsAll(tasks.get());
+        return placement
+                .place(Map.copyOf(Maps.filterValues(
+                        members, state -> state.isReady() || (reserves && state.readiness() == Readiness.STARTING))))
+                .movingOnlyTo(ready, holders);
     }
 
     /**
@@ -172,8 +206,8 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
                 Instant.ofEpochMilli(clock.nowMs()), placed.askAgain().get());
         Duration wait = left.compareTo(AT_ONCE) < 0 ? AT_ONCE : left;
         Map<String, Duration> nextRebalances = new HashMap<>();
-        standby.forEach((member, tasks) -> {
-            if (!tasks.isEmpty()) {
+        standby.forEach((member, copies) -> {
+            if (!copies.isEmpty()) {
                 nextRebalances.put(member, wait);
             }
         });

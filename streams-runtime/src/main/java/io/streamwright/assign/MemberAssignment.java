@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * The assignment that the group leader sends to one instance.
  *
- * @param active the tasks to run; the instance commits and closes any others, then requests a rebalance
+ * @param active the tasks to run; the instance commits and closes any others, then requests a rebalance. For an instance
+ *     that is starting, the tasks that are reserved for it
  * @param activeByHost the active tasks of all instances with an {@code application.server}, by {@code host:port}
  * @param standbyByHost their standby tasks
  * @param nextRebalance the delay before requesting a follow-up rebalance; zero for none
@@ -82,7 +83,7 @@ public record MemberAssignment(
      *
      * @param activeByQueryHost the active tasks of the instances that serve routed queries, by {@link Instance#queryHost}
      * @param standbyByQueryHost their standby tasks
-     * @param moving the tasks that are unassigned until their owners have closed them
+     * @param moving the tasks that are unassigned until their owners have closed them, or their next owners have started
      */
     public record GroupTasks(
             Map<String, Set<TaskId>> activeByQueryHost,

@@ -14,13 +14,22 @@ import java.util.Set;
  * @param stop the reason if it requests a shutdown of all instances; otherwise empty
  */
 public record MemberState(
-        Instance instance, int generation, Set<TaskId> held, Map<TaskId, Long> positions, String stop) {
+        Instance instance,
+        int generation,
+        Set<TaskId> held,
+        Map<TaskId, Long> positions,
+        String stop,
+        Readiness readiness) {
     public MemberState {
         held = Set.copyOf(held);
         positions = Map.copyOf(positions);
     }
 
     MemberState holding(Set<TaskId> newHeld) {
-        return new MemberState(instance, generation, newHeld, positions, stop);
+        return new MemberState(instance, generation, newHeld, positions, stop, readiness);
+    }
+
+    boolean isReady() {
+        return readiness == Readiness.READY;
     }
 }

@@ -392,11 +392,6 @@ public interface LogTopics {
         return results;
     }
 
-    /** Returns whether a partition is known to have fewer replicas in sync than a write needs. Its topic must exist. */
-    default boolean lacksReplicas(TopicPartition partition) {
-        return false;
-    }
-
     /** Returns how many replicas the partitions of an existing topic have. */
     default int replicationFactor(String topic) {
         return 1;

@@ -113,8 +113,8 @@ final class GlobalLoop implements AutoCloseable {
             step(services.clock().monotonicMs());
             if (ready && !workersStarted) {
                 services.supervisor().ready(name);
-                workersStarted = true;
                 startWorkers.run();
+                workersStarted = true;
             }
         };
         Runnable end = () -> {

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,12 +51,17 @@ import org.slf4j.LoggerFactory;
  * reads no clock but those that it is given, so a simulated instance runs it too.
  *
  * <p>Other instances and commands run meanwhile, and the process may end after any request. Each step must allow for both.
+ * A step may wait or fail without harm to other instances, also after the join: the member gets tasks only when
+ * {@link RunningApp} has reported the end of the start, which includes loading the global stores.
  */
 final class InstanceStart {
     private static final Logger LOG = LoggerFactory.getLogger(RunningApp.class); // the documented logger of a start
 
     /** How long to wait for a shutdown request to reach the other instances. */
     private static final Duration GROUP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration ADMISSION_LIMIT = Duration.ofSeconds(30);
+    private static final long ADMISSION_CHECK_MS = 10;
 
     private final AppServices services;
     private final RuntimeSettings settings;
@@ -94,7 +100,7 @@ final class InstanceStart {
         Optional<ShadowStart> shadow = topics.createCopies();
         LayoutTracker layout = topics.lookUp();
         Verified verified = checkDeployment(layout, shadow);
-        LocalMember member = createMember(verified);
+        var member = new LocalMember(services, config, log, layout, verified.definitions());
         RebalanceParticipant participant = member.createParticipant();
 
         topics.requireTopicsOfSettings(verified.isShadow());
@@ -102,8 +108,8 @@ final class InstanceStart {
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
         deleteReplacedState();
         topics.lookUpOutputs(verified.isShadow());
-        steps.run("write the deployment topic", verified.deployment()::requireRecordable);
         Joined joined = joinGroup(member, participant, remainsInGroup);
+        recordDeployment(verified, joined);
 
         DiskSpaceWait diskSpace = useStateDirectory(joined);
         Supplier<RunHistory> history =
@@ -163,17 +169,6 @@ final class InstanceStart {
         return new Verified(layout, shadow, deployment, inputs, mends, definitions);
     }
 
-    /** The member records the deployment when the group has admitted it. */
-    private LocalMember createMember(Verified verified) {
-        return new LocalMember(
-                services,
-                config,
-                log,
-                verified.layout(),
-                verified.definitions(),
-                () -> steps.runInRebalance("record the deployment", verified.deployment()::record));
-    }
-
     private void deleteReplacedState() {
         var directory = new StateDirectory(settings.stateDirectory());
         steps.run(
@@ -193,6 +188,29 @@ final class InstanceStart {
             }
         });
         return new Joined(member, participant, membership);
+    }
+
+    /** Records nothing if the group refuses the topology, which shuts the instance down. */
+    private void recordDeployment(Verified verified, Joined joined) {
+        if (steps.call("join the group", () -> awaitAdmission(joined))) {
+            steps.run("record the deployment", verified.deployment()::record);
+        }
+    }
+
+    /** The join is no admission if a static member has changed its topology, since it gets its former assignment first. */
+    private boolean awaitAdmission(Joined joined) {
+        if (!joined.participant().isAdmitted() && services.supervisor().isActive()) {
+            joined.membership().requestRound();
+        }
+        long startMs = services.clock().monotonicMs();
+        while (!joined.participant().isAdmitted() && services.supervisor().isActive()) {
+            if (services.clock().monotonicMs() - startMs >= ADMISSION_LIMIT.toMillis()) {
+                throw new TimeoutException("group " + settings.applicationId() + " has not rebalanced in "
+                        + ADMISSION_LIMIT.toSeconds() + " s");
+            }
+            services.clock().sleep(ADMISSION_CHECK_MS);
+        }
+        return services.supervisor().isActive();
     }
 
     private DiskSpaceWait useStateDirectory(Joined joined) {

@@ -67,10 +67,8 @@ final class Lifecycle implements Supervisor {
     /** A thread that calls the listener may be left with the last transition, so it must keep the process alive. */
     private final BiConsumer<String, Runnable> threadStarter = LoopThread.lastingStarter();
 
-    // Volatile: set and read by any thread. A request is stored before app is read, and run() stores app before it
-    // reads the requests, so none is missed during startup.
+    // Volatile: set and read by any thread.
     private volatile @Nullable RunningApp app;
-    private volatile @Nullable String groupShutdownReason;
     private volatile @Nullable StreamsUncaughtExceptionHandler handler;
 
     /**
@@ -153,10 +151,10 @@ final class Lifecycle implements Supervisor {
             assembled.addInitialWorkers(extraWorkers);
             app = assembled;
         }
-        forwardGroupShutdown();
         assembled.start();
         if (isActive()) {
             assembled.logLimitations();
+            assembled.awaitAssignment();
         } else {
             assembled.requestClose();
         }
@@ -272,8 +270,7 @@ final class Lifecycle implements Supervisor {
         }
         fail(cause);
         if (response == StreamThreadExceptionResponse.SHUTDOWN_APPLICATION) {
-            groupShutdownReason = Causes.message(cause);
-            forwardGroupShutdown();
+            Optional.ofNullable(app).ifPresent(running -> running.shutDownGroup(Causes.message(cause)));
         }
         return false;
     }
@@ -332,14 +329,6 @@ final class Lifecycle implements Supervisor {
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         } finally {
             inHandler.remove(Thread.currentThread());
-        }
-    }
-
-    private void forwardGroupShutdown() {
-        RunningApp current = app;
-        String reason = groupShutdownReason;
-        if (current != null && reason != null) {
-            current.shutDownGroup(reason);
         }
     }
 

@@ -30,7 +30,7 @@ import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.standby.LocalState;
 import io.streamwright.runtime.topics.ReplicaRacks;
-import io.streamwright.store.changelog.ChangelogEnds;
+import io.streamwright.store.changelog.ChangelogOffsets;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.topology.StoreNode;
@@ -43,6 +43,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigDef;
 
 /**
  * Supplies what a rebalance needs from this instance (its input topics, the changelog offsets of its local state and
@@ -50,36 +51,29 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LocalMember implements RebalanceParticipant.Member {
     private static final long FAILOVER_TIMEOUT_MS = 2_000;
+    private static final long DEFAULT_SESSION_TIMEOUT_MS = 10_000;
 
     private final AppServices services;
     private final RuntimeSettings settings;
     private final StreamsConfig config;
     private final LogClient log;
     private final LayoutTracker layout;
-    private final Runnable recordDeployment;
     private final TaskDirectories directories = new TaskDirectories();
     private final LocalState localState;
     private final AbandonedState abandoned;
 
-    /**
-     * Creates the member and prepares the state directory. No store may be open yet.
-     *
-     * @param recordDeployment saves the descriptions of the stores for the compatibility check of later starts; called
-     *     when the group has admitted the instance, before its tasks open
-     */
+    /** Creates the member and prepares the state directory. No store may be open yet. */
     LocalMember(
             AppServices services,
             StreamsConfig config,
             LogClient log,
             LayoutTracker layout,
-            TaskDefinitions definitions,
-            Runnable recordDeployment) {
+            TaskDefinitions definitions) {
         this.services = services;
         this.settings = services.settings();
         this.config = config;
         this.log = log;
         this.layout = layout;
-        this.recordDeployment = recordDeployment;
         this.localState = new LocalState(
                 settings.stateDirectory(),
                 directories,
@@ -138,15 +132,32 @@ final class LocalMember implements RebalanceParticipant.Member {
                 config.getClientTags(),
                 TopologyAgreement.markOf(services.topology()),
                 services.localTasks().queryHost());
+        var changelogs = new ChangelogOffsets(log.topics(), settings.applicationId(), services.clock());
         var placement = new AssignorPlacement(
                 AssignorPlacement.assignor(config),
                 AssignmentConfigs.of(config),
                 this::tasksToAssign,
-                (changelogs, sources) -> ChangelogEnds.of(log.topics(), settings.applicationId(), changelogs, sources),
-                changelogs -> log.topics().startOffsets(changelogs));
-        var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.fingerprint());
+                changelogs::ends,
+                changelogs::starts);
+        var leader = new GroupLeader(
+                () -> layout.tasks().keySet(), placement, layout::matched, services.clock(), instance.fingerprint());
         return new RebalanceParticipant(
-                settings.applicationId(), instance, this, leader, services.supervisor(), services.clock());
+                settings.applicationId(),
+                instance,
+                this,
+                leader,
+                services.supervisor(),
+                services.clock(),
+                reservation());
+    }
+
+    /** Tasks wait for a starting instance as long as for an absent one. A user who sets the session timeout allows for restarts. */
+    private Duration reservation() {
+        String name = ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG;
+        long failoverMs = failoverTimeoutMs();
+        return Duration.ofMillis(RuntimeSettings.consumerSetting(config.originals(), name)
+                .map(value -> (Long) ConfigDef.parseType(name, value, ConfigDef.Type.LONG))
+                .orElse(failoverMs > 0 ? failoverMs : DEFAULT_SESSION_TIMEOUT_MS));
     }
 
     /** Starts to watch the other instances, if the log and the settings allow that. */
@@ -197,12 +208,19 @@ final class LocalMember implements RebalanceParticipant.Member {
         return spec == null ? Set.of() : spec.inputs().keySet();
     }
 
+    /** An application that has only global stores runs without waiting for another assignment, and its queries need one. */
+    @Override
+    public void admitted(MemberAssignment assignment) {
+        if (layout.tasks().isEmpty()) {
+            services.localTasks().assigned(assignment);
+        }
+    }
+
     @Override
     public boolean prepare(MemberAssignment assignment) {
         if (!layout.follow(assignment)) {
             return false;
         }
-        recordDeployment.run();
         abandoned.tasksHere(Sets.union(assignment.active(), assignment.standby()));
         assignment.active().forEach(localState::changed);
         services.localTasks().assigned(assignment);

@@ -10,6 +10,9 @@ import java.util.Set;
 
 /** An instance whose {@link InstanceStart} has succeeded. Thread-safe. */
 final class RunningApp {
+    private static final long ASSIGNMENT_WAIT_MS = 10_000;
+    private static final long ASSIGNMENT_CHECK_MS = 5;
+
     private final InstanceParts parts;
     private final AppServices services;
     private final Engine engine;
@@ -29,19 +32,36 @@ final class RunningApp {
         this.limitations = limitations;
     }
 
-    /** Applies the first assignment. Workers start once any global stores are restored. */
+    /** Restores any global stores in the background, and then starts the workers and asks the group for tasks. */
     void start() {
         parts.pollReplays();
-        parts.joined().participant().begin(workers);
         engine.globalLoop()
                 .ifPresentOrElse(
                         loop -> globalThread.start(loop, this::startWorkers, workers::abandon), this::startWorkers);
     }
 
     private void startWorkers() {
+        if (services.supervisor().isActive()) {
+            parts.joined().participant().begin(workers);
+            parts.joined().membership().requestRound();
+        }
         workers.start();
         hasStartedWorkers = true;
         services.board().signal();
+    }
+
+    /**
+     * Waits a limited time for the assignment that {@link #start} has requested, so that queries know where the stores are. Does not
+     * wait for global stores, which come first.
+     */
+    void awaitAssignment() {
+        long untilMs = services.clock().monotonicMs() + ASSIGNMENT_WAIT_MS;
+        while (engine.globalLoop().isEmpty()
+                && services.localTasks().active().isEmpty()
+                && services.supervisor().isActive()
+                && services.clock().monotonicMs() < untilMs) {
+            services.clock().sleep(ASSIGNMENT_CHECK_MS);
+        }
     }
 
     /** Returns whether the workers were started, which happens when the global stores are restored. */

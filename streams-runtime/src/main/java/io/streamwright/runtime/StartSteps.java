@@ -18,14 +18,22 @@ record StartSteps(AppServices services) {
     <T> T call(String action, Supplier<T> step) {
         services.board().startupStep(Optional.of(action));
         try {
-            return retried(action, step);
+            return RetryPolicy.call(
+                    services.settings().workers().errors(),
+                    services.clock(),
+                    services.supervisor()::isActive,
+                    action,
+                    step);
         } finally {
             services.board().startupStep(Optional.empty());
         }
     }
 
     void run(String action, Runnable step) {
-        call(action, withResult(step));
+        call(action, () -> {
+            step.run();
+            return true;
+        });
     }
 
     /** Begins a step that changes nothing, beside the following ones. The result waits for it, and retries it as {@link #call} does. */
@@ -33,26 +41,5 @@ record StartSteps(AppServices services) {
         Queue<CompletableFuture<T>> firstAttempt = new ArrayDeque<>(List.of(BoundedLookup.send(calls, step)));
         return () -> call(
                 action, () -> firstAttempt.isEmpty() ? step.get() : PartitionLookups.resultOf(firstAttempt.remove()));
-    }
-
-    /** Runs a step within a rebalance. The status does not show it, because the start may have ended by then. */
-    void runInRebalance(String action, Runnable step) {
-        retried(action, withResult(step));
-    }
-
-    private <T> T retried(String action, Supplier<T> step) {
-        return RetryPolicy.call(
-                services.settings().workers().errors(),
-                services.clock(),
-                services.supervisor()::isActive,
-                action,
-                step);
-    }
-
-    private static Supplier<Boolean> withResult(Runnable step) {
-        return () -> {
-            step.run();
-            return true;
-        };
     }
 }

@@ -169,11 +169,6 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
-    public boolean lacksReplicas(TopicPartition partition) {
-        return topics.lacksReplicas(partition);
-    }
-
-    @Override
     public int replicationFactor(String topic) {
         return topics.replicationFactor(topic);
     }

@@ -116,7 +116,7 @@ final class AssignmentSettingsTest {
 
     private static MemberState member(int number, String rack, Set<TaskId> held) {
         var instance = new Instance(new UUID(0, number), 1, "", rack, Map.of("zone", rack), "", "");
-        return new MemberState(instance, 1, held, Map.of(), "");
+        return new MemberState(instance, 1, held, Map.of(), "", Readiness.READY);
     }
 
     private static Set<TaskId> tasks(int from, int to) {

@@ -139,7 +139,8 @@ class AssignorPlacementTest {
                 1,
                 held,
                 positions,
-                "");
+                "",
+                Readiness.READY);
     }
 
     private static Map<String, MemberState> alone() {

@@ -38,7 +38,8 @@ final class GroupLeaderTest {
 
     @Property
     void tasksAreNeverAtTwoPlaces_andAllAreSomewhereWhenNobodyMovesAnyMore(@ForAll("changes") List<Integer> changes) {
-        GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
+        GroupLeader leader =
+                new GroupLeader(() -> Set.copyOf(TASKS), new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
         Map<String, Set<TaskId>> held = new TreeMap<>();
         held.put("m0", Set.of());
         for (int change : changes) {
@@ -77,12 +78,69 @@ final class GroupLeaderTest {
     }
 
     private static MemberState state(Set<TaskId> held) {
-        return new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 7, held, Map.of(), "");
+        return new MemberState(
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 7, held, Map.of(), "", Readiness.READY);
+    }
+
+    private static MemberState starting(Readiness readiness) {
+        return new MemberState(state(Set.of()).instance(), 7, Set.of(), Map.of(), "", readiness);
+    }
+
+    @Example
+    void memberStartsWhileAllTasksRun_assignorDoesNotLearnOfIt() {
+        TaskPlacement placement = members -> {
+            assertThat(members).containsOnlyKeys("old");
+            return new EvenPlacement(TASKS).place(members);
+        };
+        var leader = new GroupLeader(() -> Set.copyOf(TASKS), placement, Set::of, Clock.system(), "mine");
+
+        var parts = leader.lead(Map.of("old", state(Set.copyOf(TASKS)), "new", starting(Readiness.STARTING)));
+
+        assertThat(parts.get("old").active()).hasSameElementsAs(TASKS);
+        assertThat(parts.get("new").active()).isEmpty();
+    }
+
+    @Example
+    void assignorChoosesAStartingMember_onlyTasksThatNobodyRunsAreReserved() {
+        Set<TaskId> running = Set.copyOf(TASKS.subList(0, 2));
+        Set<TaskId> free = Set.copyOf(TASKS.subList(2, TASKS.size()));
+        TaskPlacement placement =
+                _ -> new Placement(Map.of("new", Set.copyOf(TASKS)), Map.of("old", running), Optional.empty());
+        var leader = new GroupLeader(() -> Set.copyOf(TASKS), placement, Set::of, Clock.system(), "mine");
+
+        var parts = leader.lead(Map.of("old", state(running), "new", starting(Readiness.STARTING)));
+
+        assertThat(parts.get("old").active()).isEqualTo(running);
+        assertThat(parts.get("old").standby()).isEmpty();
+        assertThat(parts.get("new").active()).isEqualTo(free);
+        assertThat(parts.get("old").group().moving()).isEqualTo(free);
+    }
+
+    @Example
+    void startIsOverdue_othersGetAllTasks() {
+        var leader =
+                new GroupLeader(() -> Set.copyOf(TASKS), new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
+
+        var parts = leader.lead(Map.of("old", state(Set.of()), "new", starting(Readiness.OVERDUE)));
+
+        assertThat(parts.get("old").active()).hasSameElementsAs(TASKS);
+        assertThat(parts.get("new").active()).isEmpty();
+    }
+
+    @Example
+    void noMemberIsReady_noTaskIsReserved() {
+        var leader =
+                new GroupLeader(() -> Set.copyOf(TASKS), new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
+
+        var parts = leader.lead(Map.of("a", starting(Readiness.STARTING), "b", starting(Readiness.STARTING)));
+
+        assertThat(parts.values()).hasSize(2).allMatch(part -> part.active().isEmpty());
     }
 
     @Example
     void taskThatSomebodyElseHas_isNobodysInThisRebalance() {
         GroupLeader leader = new GroupLeader(
+                () -> Set.copyOf(TASKS),
                 members -> new Placement(Map.of("new", Set.copyOf(TASKS), "old", Set.of()), Map.of(), Optional.empty()),
                 Set::of,
                 Clock.system(),
@@ -98,13 +156,19 @@ final class GroupLeaderTest {
     @Example
     void oneThatWasAway_hasNothingThatAnotherWasGivenSince() {
         GroupLeader leader = new GroupLeader(
+                () -> Set.copyOf(TASKS),
                 members ->
                         new Placement(Map.of("owner", Set.copyOf(TASKS), "late", Set.of()), Map.of(), Optional.empty()),
                 Set::of,
                 Clock.system(),
                 "mine");
         MemberState late = new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 3, Set.of(TASKS.get(0)), Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""),
+                3,
+                Set.of(TASKS.get(0)),
+                Map.of(),
+                "",
+                Readiness.READY);
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("late", late, "owner", state(Set.of(TASKS.get(0)))));
 
@@ -113,8 +177,8 @@ final class GroupLeaderTest {
 
     @Example
     void rebalanceReason_namesNewMembersOrUnownedTasks() {
-        MemberState late =
-                new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), -1, Set.of(), Map.of(), "");
+        MemberState late = new MemberState(
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), -1, Set.of(), Map.of(), "", Readiness.READY);
         Placement placed =
                 new Placement(Map.of("a", Set.of(TASKS.get(0)), "b", Set.of(TASKS.get(1))), Map.of(), Optional.empty());
         Map<String, MemberState> known = Map.of("a", state(Set.of()), "b", state(Set.of()));
@@ -128,9 +192,15 @@ final class GroupLeaderTest {
 
     @Example
     void membersLearnWhoTakesRequests() {
-        GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
+        GroupLeader leader = new GroupLeader(
+                () -> Set.copyOf(TASKS), new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
         MemberState reachable = new MemberState(
-                new Instance(new UUID(1, 2), 1, "here:80", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "here:80", "", Map.of(), "", ""),
+                7,
+                Set.of(),
+                Map.of(),
+                "",
+                Readiness.READY);
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("a", reachable));
 
@@ -139,9 +209,15 @@ final class GroupLeaderTest {
 
     @Example
     void oneThatAsksAllToStop_isHeardByAll() {
-        GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
+        GroupLeader leader =
+                new GroupLeader(() -> Set.copyOf(TASKS), new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
         MemberState asking = new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "disk full");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""),
+                7,
+                Set.of(),
+                Map.of(),
+                "disk full",
+                Readiness.READY);
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("a", asking, "b", state(Set.of())));
 
@@ -150,8 +226,8 @@ final class GroupLeaderTest {
 
     @Example
     void moreWorkers_getMoreTasks() {
-        MemberState big =
-                new MemberState(new Instance(new UUID(1, 3), 6, "", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "");
+        MemberState big = new MemberState(
+                new Instance(new UUID(1, 3), 6, "", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "", Readiness.READY);
 
         Map<String, Set<TaskId>> placed = new EvenPlacement(TASKS)
                 .place(Map.of("small", state(Set.of()), "big", big))
@@ -168,7 +244,8 @@ final class GroupLeaderTest {
                 5,
                 Set.of(TASKS.get(1), new TaskId(1, 0)),
                 Map.of(TASKS.get(2), 17L),
-                "why");
+                "why",
+                Readiness.READY);
         MemberAssignment part = new MemberAssignment(
                 Set.of(TASKS.get(0)),
                 Set.of(TASKS.get(1)),
@@ -186,12 +263,18 @@ final class GroupLeaderTest {
 
     private static MemberState running(String fingerprint, int generation, Set<TaskId> held) {
         return new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint, ""), generation, held, Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint, ""),
+                generation,
+                held,
+                Map.of(),
+                "",
+                Readiness.READY);
     }
 
     @Example
     void newcomerWithAnotherTopology_isRefused_andTheOthersShareTheTasks() {
-        GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
+        GroupLeader leader =
+                new GroupLeader(() -> Set.copyOf(TASKS), new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of(
                 "running", running("mine", 7, Set.copyOf(TASKS)),
@@ -207,7 +290,8 @@ final class GroupLeaderTest {
 
     @Example
     void leaderWithAnotherTopology_refusesItselfAndLeavesTheTasksWhereTheyAre() {
-        GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
+        GroupLeader leader = new GroupLeader(
+                () -> Set.copyOf(TASKS), new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
 
         Map<String, MemberAssignment> parts = leader.lead(
                 Map.of("running", running("other", 7, Set.copyOf(TASKS)), "leader", running("mine", -1, Set.of())));

@@ -19,6 +19,7 @@ final class PartitionOwnersTest {
         assertThat(PartitionOwners.of(
                         Map.of("giver", holding(FIRST, SECOND), "taker", holding()),
                         Map.of("giver", running(FIRST), "taker", running()),
+                        Set.of(FIRST, SECOND),
                         PartitionOwnersTest::inputs))
                 .isEqualTo(Map.of("giver", Set.of(new TopicPartition("in", 0), new TopicPartition("in", 1))));
     }
@@ -28,7 +29,10 @@ final class PartitionOwnersTest {
         byte[] refused = GroupFormat.write(MemberAssignment.refused("another topology"), "");
 
         assertThat(PartitionOwners.of(
-                        Map.of("other", holding(FIRST)), Map.of("other", refused), PartitionOwnersTest::inputs))
+                        Map.of("other", holding(FIRST)),
+                        Map.of("other", refused),
+                        Set.of(FIRST, SECOND),
+                        PartitionOwnersTest::inputs))
                 .isEmpty();
     }
 
@@ -38,7 +42,7 @@ final class PartitionOwnersTest {
 
     private static byte[] holding(TaskId... tasks) {
         var instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", "");
-        return GroupFormat.write(new MemberState(instance, 7, Set.of(tasks), Map.of(), ""));
+        return GroupFormat.write(new MemberState(instance, 7, Set.of(tasks), Map.of(), "", Readiness.READY));
     }
 
     private static byte[] running(TaskId... tasks) {

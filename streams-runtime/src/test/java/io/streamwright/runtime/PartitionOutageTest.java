@@ -240,34 +240,6 @@ final class PartitionOutageTest {
         commit(command, deployment);
     }
 
-    @Test
-    void instanceStartsWhileTheDeploymentTopicLacksReplicas_takesNoTasksUntilItHasThem() {
-        start();
-        Partition deployment = app.cluster().partition(DeploymentTopic.partitionOf(app.id()));
-        // As after a crash of another start, so that the next one must write the topic.
-        Duration timeout = Duration.ofMinutes(1);
-        TransactionalWriter crashed = app.cluster()
-                .connect("crashed")
-                .openWriter(new WriterOptions(deployment.name().topic(), timeout, timeout));
-        crashed.begin();
-        crashed.append(deployment.name(), 1, new byte[] {'?'}, null, LogRecord.NO_HEADERS);
-        app.runUntil("its record is written", crashed.flush()::isDone);
-        deployment.become(Availability.TOO_FEW_REPLICAS);
-        app.addInstance();
-        SimulatedInstance added = app.instances().getLast();
-        added.start();
-        app.runFor(2_000);
-
-        write("struck", 1);
-        write("healthy", 1);
-        app.runFor(INTERVAL_MS);
-        assertThat(List.of(lastCount("struck"), lastCount("healthy"))).containsOnly(1L);
-        assertThat(added.hasStarted()).isFalse();
-
-        deployment.become(Availability.AVAILABLE);
-        app.runUntil("the new instance has a task", () -> !added.tasks().isEmpty());
-    }
-
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"app-0_0", "app-reset"})
     void markerIsSkippedInTheReplayTopic_isWrittenForATaskAndForACommand(String id) {

@@ -1,11 +1,14 @@
 package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import io.streamwright.CloseOptions;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
 import io.streamwright.testing.LongRuns;
@@ -13,8 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +39,50 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     @Test
     void instancesShareTheTasks_andThoseThatStayAreNotOpenedAgain() throws Exception {
         checkThatASecondInstanceTakesItsShare();
+    }
+
+    @Test
+    void secondInstanceLoadsAGlobalStoreSlowly_firstRunsAllTasksMeanwhile() throws Exception {
+        harness.createTopic(id + "-names", 1);
+        harness.write(id + "-names", "ann", "Ann");
+        StreamsApp first = prepare(withGlobalStore(CompletableFuture.completedFuture(null)), "first");
+        first.start();
+        awaitShare(first, PARTITIONS);
+        var loaded = new CompletableFuture<Void>();
+        StreamsApp second = prepare(withGlobalStore(loaded), "second");
+        List<StreamsApp.State> states = new CopyOnWriteArrayList<>();
+        second.setStateListener((state, _) -> states.add(state));
+
+        try {
+            second.start();
+            write();
+            await().atMost(AppHarness.LONG)
+                    .until(() -> harness.read(id + "-out").size() == KEYS.size());
+            assertThat(tasksOf(first)).isEqualTo(PARTITIONS);
+        } finally {
+            loaded.complete(null);
+        }
+
+        assertBothRun(first, second);
+        await().until(() -> states.contains(StreamsApp.State.RUNNING));
+        assertThat(states).containsExactly(StreamsApp.State.REBALANCING, StreamsApp.State.RUNNING);
+    }
+
+    private Topology withGlobalStore(CompletableFuture<Void> loaded) {
+        var builder = new StreamsBuilder();
+        Deserializer<String> slow = (_, _) -> {
+            loaded.join();
+            return "";
+        };
+        builder.globalTable(
+                id + "-names", Consumed.with(Serdes.String(), Serdes.serdeFrom(new StringSerializer(), slow)));
+        builder.stream(id + "-in")
+                .groupByKey()
+                .count()
+                .toStream()
+                .mapValues(count -> count.toString())
+                .to(id + "-out");
+        return builder.build();
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StateRestoreListener;
@@ -37,11 +38,13 @@ import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -275,7 +278,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
     @Test
     void changelogIsTrimmedAfterTheAssignment_warmUpNeedNotWaitForTheNextProbe() throws Exception {
         harness.close();
-        // The leader gets the start offsets from before the trimming. Standbys get theirs through requestOffsets.
+        // The leader gets the start offsets from before the trimming.
         harness = new AppHarness(
                 directory,
                 Proxies.<LogProvider, LogClient>mapping(
@@ -283,14 +286,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
                         Logs.installed(),
                         "open",
                         log -> Proxies.<LogClient, LogTopics>mapping(
-                                LogClient.class,
-                                log,
-                                "topics",
-                                topics -> Proxies.<LogTopics, Map<TopicPartition, Long>>mapping(
-                                        LogTopics.class,
-                                        topics,
-                                        "startOffsets",
-                                        starts -> Maps.transformValues(starts, any -> 0L)))),
+                                LogClient.class, log, "topics", StandbysOnKafkaTest::untrimmedForTheLeader)),
                 KafkaBroker.shared().address());
         StreamsApp first = watch("first", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
         trimChangelogOf(first);
@@ -299,6 +295,17 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
 
         awaitShare(second, 2, 0);
         assertThat(events).contains("second PROMOTED");
+    }
+
+    private static LogTopics untrimmedForTheLeader(LogTopics topics) {
+        return Proxies.around(
+                LogTopics.class,
+                topics,
+                (method, arguments, call) -> method.equals("requestOffsets")
+                                && OffsetQuery.START.equals(arguments[1])
+                                && Thread.currentThread().getName().endsWith("-member")
+                        ? Maps.toMap((Collection<?>) arguments[0], _ -> CompletableFuture.completedFuture(0L))
+                        : call.get());
     }
 
     /** Leaves two offsets in each partition, as the purge of expired windows may. */

@@ -116,7 +116,7 @@ final class ThrowingCallbacksTest {
     /** Kafka's metrics registry logs the exceptions of a reporter, but lets errors pass. */
     private static Outcome outcome(UserCallback callback, Kind kind) {
         return switch (callback) {
-            case ASSIGNOR_CONFIGURE, ASSIGNOR_ASSIGN, ASSIGNOR_RESULT -> Outcome.START_THROWS;
+            case ASSIGNOR_CONFIGURE -> Outcome.START_THROWS;
             case CLOSE, GLOBAL_CLOSE, STORE_CLOSE, ROCKSDB_CLOSE -> Outcome.CLOSE_FAILS;
             case STATE_LISTENER -> Outcome.LOGGED;
             // The listeners are proxies, which turn a checked exception into an unchecked one.

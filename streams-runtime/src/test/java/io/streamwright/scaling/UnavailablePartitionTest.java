@@ -132,9 +132,6 @@ final class UnavailablePartitionTest {
         assertThat(load.output().commits().get(0))
                 .as("commits of the task that needs it")
                 .isEqualTo(struckCommits);
-        assertThat(load.log().topics().lacksReplicas(struck)).isTrue();
-        assertThat(load.log().topics().lacksReplicas(new TopicPartition(struck.topic(), 1)))
-                .isFalse();
         long endMs = System.currentTimeMillis();
         broker.start();
         load.awaitCommits(Set.of(0), 3);

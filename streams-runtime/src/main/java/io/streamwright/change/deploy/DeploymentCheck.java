@@ -46,7 +46,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,21 +180,6 @@ public final class DeploymentCheck {
                         topic -> topology.sources().stream()
                                 .anyMatch(source -> Stream.of(topic, ShadowTopics.writtenFor(topic, config))
                                         .anyMatch(read -> source.names(read, applicationId) || source.matches(read))));
-    }
-
-    /**
-     * Lets an instance wait outside the group if {@link #record} would have to wait, which delays the tasks that it was assigned.
-     *
-     * @throws NotEnoughReplicasException while that is so
-     */
-    public synchronized void requireRecordable() {
-        if (needsRecording
-                && image.presence() == DeploymentImage.Presence.READ
-                && topics.lacksReplicas(DeploymentTopic.partitionOf(applicationId))
-                && topics.mayReadAndWrite(deploymentTopic.name())) {
-            throw new NotEnoughReplicasException("topic " + deploymentTopic.name()
-                    + " has fewer replicas in sync than min.insync.replicas; bring their brokers back");
-        }
     }
 
     /**

@@ -97,11 +97,6 @@ final class GroupMemberships implements AutoCloseable {
                     others,
                     () -> leave(groupId, entry));
             entry.membership = Optional.of(membership);
-            if (!exclusive && instanceId.isPresent()) {
-                // The broker may have returned the assignment of the previous incarnation, which may have crashed
-                // during a task migration.
-                membership.requestRound();
-            }
             done = true;
             return membership;
         } finally {

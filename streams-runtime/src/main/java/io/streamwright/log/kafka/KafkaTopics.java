@@ -63,11 +63,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -325,17 +323,6 @@ record KafkaTopics(
                 .isPresent()) {
             pollUntil(() -> !settings.ownOfTopic(topic).equals(before), CONFIG_PROPAGATION_LIMIT);
         }
-    }
-
-    @Override
-    public boolean lacksReplicas(TopicPartition partition) {
-        TopicPartitionInfo info = description(partition.topic()).partitions().get(partition.partition());
-        // Brokers never demand more than all replicas.
-        return info.isr().size() < info.replicas().size()
-                && effectiveConfig(partition.topic())
-                        .map(config -> config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
-                        .filter(minimum -> info.isr().size() < Integer.parseInt(minimum))
-                        .isPresent();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.MemberState;
 import io.streamwright.assign.PartitionOwners;
+import io.streamwright.assign.Readiness;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.loop.Causes;
@@ -33,7 +34,10 @@ import org.slf4j.LoggerFactory;
  * their keys. That ends after {@link #MOVE_LIMIT} at the latest, so that an owner that cannot close a task holds up no other
  * instance.
  *
- * <p>Thread-safe. Callbacks run on the membership thread, and the first assignment may arrive before the workers exist.
+ * <p>Until {@link #begin}, the instance reports that it is starting, and runs nothing: see {@link GroupLeader}. It cannot shut the
+ * others down then, since they may well be able to run.
+ *
+ * <p>Thread-safe. Callbacks run on the membership thread.
  */
 public final class RebalanceParticipant implements GroupParticipant {
     /** The name under which the {@link Supervisor} waits for moving tasks. */
@@ -52,6 +56,7 @@ public final class RebalanceParticipant implements GroupParticipant {
     private final GroupLeader leader;
     private final Supervisor supervisor;
     private final Clock clock;
+    private final Duration reservation;
     private final CountDownLatch shutdownSent = new CountDownLatch(1);
     private String stop = "";
     /**
@@ -61,7 +66,12 @@ public final class RebalanceParticipant implements GroupParticipant {
     private int generation = NONE;
 
     private @Nullable TaskHolder holder;
-    private @Nullable MemberAssignment pending;
+
+    /** The readiness in the last subscription, which the next assignment is for. */
+    private Readiness reported = Readiness.STARTING;
+
+    /** When tasks were first reserved for this instance during its start. */
+    private OptionalLong reservedSinceNanos = OptionalLong.empty();
     /** When to request a follow-up rebalance. */
     private OptionalLong nextRebalanceNanos = OptionalLong.empty();
     /** Whether a standby has caught up since the last subscription was sent. */
@@ -69,25 +79,33 @@ public final class RebalanceParticipant implements GroupParticipant {
     /** Since when all assignments have had moving tasks; empty if the last one has none. Volatile: written under the lock. */
     private volatile OptionalLong movingSinceNanos = OptionalLong.empty();
 
-    /** Creates a participant, whose workers are attached later by {@link #begin}. */
+    /**
+     * Creates a participant, whose workers are attached later by {@link #begin}.
+     *
+     * @param reservation how long tasks may wait for this instance to finish its start
+     */
     public RebalanceParticipant(
             String applicationId,
             Instance instance,
             Member local,
             GroupLeader leader,
             Supervisor supervisor,
-            Clock clock) {
+            Clock clock,
+            Duration reservation) {
         this.applicationId = applicationId;
         this.instance = instance;
         this.local = local;
         this.leader = leader;
         this.supervisor = supervisor;
         this.clock = clock;
+        this.reservation = reservation;
     }
 
-    /** Asks all instances to shut down at the next rebalance. */
+    /** Asks all instances to shut down at the next rebalance, unless this one is still starting. */
     public synchronized void requestShutdown(String reason) {
-        stop = reason;
+        if (holder != null) {
+            stop = reason;
+        }
     }
 
     /** Waits until any shutdown request has been distributed. The wait is bounded, as the group may be unreachable. */
@@ -105,15 +123,23 @@ public final class RebalanceParticipant implements GroupParticipant {
         }
     }
 
-    /** Attaches the workers and applies any pending assignment. */
+    /** Returns whether the group has accepted this instance's topology, and has not dropped the instance since. */
+    public synchronized boolean isAdmitted() {
+        return generation != NONE;
+    }
+
+    /** Attaches the workers of an instance that has finished its start. They get tasks in the next rebalance. */
     public synchronized void begin(TaskHolder workers) {
         holder = workers;
-        MemberAssignment assignment = pending;
-        pending = null;
-        if (assignment != null) {
-            awaitMovingTasks(assignment);
-            run(workers, assignment);
+    }
+
+    private Readiness readiness() {
+        if (holder != null) {
+            return Readiness.READY;
         }
+        boolean isOverdue = reservedSinceNanos.isPresent()
+                && clock.nanoTime() - reservedSinceNanos.getAsLong() >= reservation.toNanos();
+        return isOverdue ? Readiness.OVERDUE : Readiness.STARTING;
     }
 
     private void awaitMovingTasks(MemberAssignment assignment) {
@@ -146,7 +172,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     @Override
     public synchronized boolean wantsRound() {
-        if (holder != null && holder.isReleaseDue()) {
+        if (readiness() != reported || (holder != null && holder.isReleaseDue())) {
             return true;
         }
         return nextRebalanceNanos.isPresent() && (caughtUp || clock.nanoTime() - nextRebalanceNanos.getAsLong() >= 0);
@@ -161,8 +187,7 @@ public final class RebalanceParticipant implements GroupParticipant {
     public synchronized byte[] introduce() {
         nextRebalanceNanos = OptionalLong.empty();
         caughtUp = false;
-        // The leader may give away every task that is not reported as held, so none may start from now on.
-        pending = null;
+        reported = readiness();
         if (holder != null) {
             holder.rebalanceBegins();
         }
@@ -170,7 +195,7 @@ public final class RebalanceParticipant implements GroupParticipant {
         Set<TaskId> present = holder == null ? Set.of() : holder.present();
         // Assignors need a worker. An instance without one leaves the group after the rebalance.
         Instance current = holder == null ? instance : instance.with(Math.max(1, holder.targetWorkers()));
-        return GroupFormat.write(new MemberState(current, generation, held, local.positions(present), stop));
+        return GroupFormat.write(new MemberState(current, generation, held, local.positions(present), stop, reported));
     }
 
     @Override
@@ -188,7 +213,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     @Override
     public Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
-        return PartitionOwners.of(members, assignments, local::inputs);
+        return PartitionOwners.of(members, assignments, leader.tasks().get(), local::inputs);
     }
 
     @Override
@@ -219,9 +244,12 @@ public final class RebalanceParticipant implements GroupParticipant {
                     + " asked all of them to shut down: " + assignment.stop()));
             return;
         }
-        if (holder != null) {
-            awaitMovingTasks(assignment); // before queries see the assignment
+        TaskHolder workers = holder;
+        if (workers == null || reported != Readiness.READY) {
+            admit(newGeneration, assignment);
+            return;
         }
+        awaitMovingTasks(assignment); // before queries see the assignment
         if (!prepare(assignment)) {
             return;
         }
@@ -234,11 +262,25 @@ public final class RebalanceParticipant implements GroupParticipant {
         nextRebalanceNanos = assignment.nextRebalance().isZero()
                 ? OptionalLong.empty()
                 : OptionalLong.of(clock.nanoTime() + assignment.nextRebalance().toNanos());
-        if (holder == null) {
-            pending = assignment;
-        } else {
-            run(holder, assignment);
+        run(workers, assignment);
+    }
+
+    /**
+     * A restarted static member gets its former assignment without a rebalance. Those tasks wait for it like reserved ones, and so
+     * do any that it was about to release.
+     */
+    private void admit(int newGeneration, MemberAssignment assignment) {
+        generation = newGeneration;
+        local.admitted(assignment);
+        boolean isAwaited =
+                !assignment.active().isEmpty() || !assignment.group().moving().isEmpty();
+        if (isAwaited && reservedSinceNanos.isEmpty()) {
+            reservedSinceNanos = OptionalLong.of(clock.nanoTime());
         }
+        LOG.info(
+                "application {} has joined its group, and gets tasks when it has started; reserved={}",
+                applicationId,
+                assignment.active());
     }
 
     private boolean prepare(MemberAssignment assignment) {
@@ -274,7 +316,6 @@ public final class RebalanceParticipant implements GroupParticipant {
     public synchronized void lost() {
         LOG.warn("this instance has dropped out of the group of application {}, and closes its tasks", applicationId);
         generation = NONE;
-        pending = null;
         nextRebalanceNanos = OptionalLong.empty();
         if (holder != null) {
             holder.drop();
@@ -296,6 +337,9 @@ public final class RebalanceParticipant implements GroupParticipant {
 
         /** Returns the input partitions of any task of the application; empty for an unknown task. */
         Set<TopicPartition> inputs(TaskId task);
+
+        /** Receives an assignment that was made while the instance was starting. Its tasks must not run. */
+        void admitted(MemberAssignment assignment);
 
         /**
          * Prepares for an assignment before the workers get it. Returns false to request another rebalance.

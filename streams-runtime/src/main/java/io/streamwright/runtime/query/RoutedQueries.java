@@ -87,14 +87,6 @@ public final class RoutedQueries implements AutoCloseable {
             return;
         }
         measuring = LoopThread.start(threadName, () -> measure(freshness));
-        // A restarted static member gets its former assignment without a rebalance, so its peers have its former
-        // address.
-        if (tasks.assignment()
-                .filter(first ->
-                        !first.active().equals(first.group().activeByQueryHost().get(tasks.queryHost())))
-                .isPresent()) {
-            membership.requestRound();
-        }
     }
 
     private void measure(Freshness freshness) {

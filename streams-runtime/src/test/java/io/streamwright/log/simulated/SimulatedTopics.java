@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -112,11 +114,6 @@ final class SimulatedTopics implements LogTopics {
     }
 
     @Override
-    public boolean lacksReplicas(TopicPartition partition) {
-        return !get(partition).isWritable();
-    }
-
-    @Override
     public boolean hasMembers(String groupId) {
         return groups.containsKey(groupId) && !groups.get(groupId).instanceIds().isEmpty();
     }
@@ -206,7 +203,7 @@ final class SimulatedTopics implements LogTopics {
             Collection<TopicPartition> names, OffsetQuery query) {
         Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
         for (Partition partition : names.stream().map(this::get).toList()) {
-            var lookup = new Lookup(partition, query, new CompletableFuture<>());
+            var lookup = new Lookup(partition, query, new Response());
             results.put(partition.name(), lookup.result);
             if (partition.hasLeader()) {
                 lookup.respond();
@@ -232,6 +229,15 @@ final class SimulatedTopics implements LogTopics {
     public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
         requireLeader(offsets.partition);
         return new HashMap<>(Maps.filterKeys(offsets.committed(groupId), partitions::containsKey));
+    }
+
+    /** No simulated time passes while a thread waits for this, so a limited wait ends at once. */
+    private static final class Response extends CompletableFuture<Long> {
+        @Override
+        public Long get(long timeout, TimeUnit unit)
+                throws InterruptedException, ExecutionException, java.util.concurrent.TimeoutException {
+            return super.get(0, unit);
+        }
     }
 
     private record Lookup(Partition partition, OffsetQuery query, CompletableFuture<Long> result) {

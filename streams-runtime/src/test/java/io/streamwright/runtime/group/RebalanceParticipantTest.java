@@ -9,6 +9,7 @@ import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.assign.Placement;
+import io.streamwright.assign.Readiness;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.Supervisor;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /** The subscription that an instance sends after each assignment. */
 final class RebalanceParticipantTest {
     private static final Set<TaskId> TASKS = Set.of(new TaskId(0, 0), new TaskId(0, 1));
+    private static final Duration RESERVATION = Duration.ofMinutes(1);
 
     private final List<RuntimeException> ends = new ArrayList<>();
     private final List<Set<TaskId>> runs = new ArrayList<>();
@@ -38,6 +40,8 @@ final class RebalanceParticipantTest {
     private RebalanceParticipant participant(String fingerprint) {
         RebalanceParticipant made = withoutWorkers(fingerprint);
         made.begin(new Holder());
+        made.introduce();
+        untouchable.clear();
         return made;
     }
 
@@ -48,6 +52,7 @@ final class RebalanceParticipantTest {
                 instance,
                 new Holder(),
                 new GroupLeader(
+                        () -> TASKS,
                         members -> new Placement(
                                 Map.of(members.keySet().iterator().next(), TASKS), Map.of(), Optional.empty()),
                         Set::of,
@@ -64,7 +69,8 @@ final class RebalanceParticipantTest {
                     public long nanoTime() {
                         return Clock.system().nanoTime() + skipped.toNanos();
                     }
-                });
+                },
+                RESERVATION);
     }
 
     private static MemberAssignment part(Set<TaskId> active, String refusal) {
@@ -82,16 +88,46 @@ final class RebalanceParticipantTest {
         assertThat(untouchable).containsExactly(TASKS);
     }
 
-    /** The leader may have given these tasks to another instance, in a generation in which both could commit. */
     @Test
-    void assignmentNotStartedBeforeTheNextRebalance_neverStarts() {
+    void assignmentForAStartingInstance_neverRuns_andAnotherRebalanceIsWanted() {
         RebalanceParticipant starting = withoutWorkers("mine");
+        assertThat(readinessOf(starting)).isEqualTo(Readiness.STARTING);
+
+        starting.begin(new Holder());
         starting.assigned(7, GroupFormat.write(part(TASKS, ""), "mine"));
 
-        assertThat(GroupFormat.readState(starting.introduce()).held()).isEmpty();
-        starting.begin(new Holder());
-
+        assertThat(starting.isAdmitted()).isTrue();
         assertThat(runs).isEmpty();
+        assertThat(starting.wantsRound()).isTrue();
+        assertThat(readinessOf(starting)).isEqualTo(Readiness.READY);
+        assertThat(starting.wantsRound()).isFalse();
+    }
+
+    @Test
+    void longStart_isOverdueOnlyOnceReservedTasksHaveWaited() {
+        RebalanceParticipant starting = withoutWorkers("mine");
+        starting.assigned(7, GroupFormat.write(part(Set.of(), ""), "mine"));
+        skipped = RESERVATION;
+        starting.assigned(8, GroupFormat.write(part(TASKS, ""), "mine"));
+        assertThat(starting.wantsRound()).isFalse();
+
+        skipped = RESERVATION.multipliedBy(2);
+
+        assertThat(starting.wantsRound()).isTrue();
+        assertThat(readinessOf(starting)).isEqualTo(Readiness.OVERDUE);
+    }
+
+    @Test
+    void startingInstanceAsksForAShutdown_othersAreNotTold() {
+        RebalanceParticipant starting = withoutWorkers("mine");
+
+        starting.requestShutdown("cannot load a global store");
+
+        assertThat(GroupFormat.readState(starting.introduce()).stop()).isEmpty();
+    }
+
+    private static Readiness readinessOf(RebalanceParticipant member) {
+        return GroupFormat.readState(member.introduce()).readiness();
     }
 
     @Test
@@ -191,6 +227,9 @@ final class RebalanceParticipantTest {
 
     /** Records the participant's calls. */
     private final class Holder implements TaskHolder, RebalanceParticipant.Member, Supervisor {
+        @Override
+        public void admitted(MemberAssignment assignment) {}
+
         @Override
         public Map<TaskId, Long> positions(Set<TaskId> inUse) {
             untouchable.add(inUse);

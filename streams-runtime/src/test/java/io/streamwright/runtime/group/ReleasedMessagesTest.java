@@ -7,6 +7,7 @@ import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.assign.MemberState;
+import io.streamwright.assign.Readiness;
 import io.streamwright.processor.TaskId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class ReleasedMessagesTest {
     @Test
     void subscription_hasTheReleasedBytes() {
         var instance = new Instance(new UUID(1, 2), 3, "a:1", "rack", Map.of("zone", "z"), "hash", "a:2");
-        var state = new MemberState(instance, 7, tasks(1), Map.of(new TaskId(0, 2), 9L), "stop");
+        var state = new MemberState(instance, 7, tasks(1), Map.of(new TaskId(0, 2), 9L), "stop", Readiness.READY);
         byte[] released = bytes(
                 "0004 00000000000000010000000000000002", // version, process
                 "00000007 00000003 00000001 0003305f31", // generation, workers, tasks
@@ -52,8 +53,8 @@ final class ReleasedMessagesTest {
                 "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
 
         assertThat(GroupFormat.readState(released)).isEqualTo(state);
-        assertThat(GroupFormat.readState(inVersion5(released, ""))).isEqualTo(state);
-        assertThat(GroupFormat.write(state)).isEqualTo(inVersion5(released, ""));
+        assertThat(GroupFormat.readState(inVersion(5, released, ""))).isEqualTo(state);
+        assertThat(GroupFormat.write(state)).isEqualTo(inVersion(6, released, "00055245414459")); // READY
     }
 
     @Test
@@ -78,16 +79,19 @@ final class ReleasedMessagesTest {
                 "00000001 0003623a32 00000001 0003305f36"); // standby tasks by query host
 
         assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
-        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion5(released, "00000000")); // moving tasks
+        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion(6, released, "00000000")); // moving tasks
 
-        byte[] withMovingTask = inVersion5(released, "00000001 0003305f37");
+        byte[] withMovingTask = inVersion(5, released, "00000001 0003305f37");
         MemberAssignment moving = GroupFormat.readPart(withMovingTask, "hash").orElseThrow();
         assertThat(moving.group().moving()).isEqualTo(tasks(7));
-        assertThat(GroupFormat.write(moving, "hash")).isEqualTo(withMovingTask);
+        assertThat(GroupFormat.write(moving, "hash")).isEqualTo(inVersion(6, withMovingTask, ""));
     }
 
-    private static byte[] inVersion5(byte[] released, String appendedHex) {
-        return bytes("0005", HexFormat.of().formatHex(released, Short.BYTES, released.length), appendedHex);
+    private static byte[] inVersion(int version, byte[] released, String appendedHex) {
+        return bytes(
+                "%04x".formatted(version),
+                HexFormat.of().formatHex(released, Short.BYTES, released.length),
+                appendedHex);
     }
 
     private static Set<TaskId> tasks(int partition) {

@@ -2,7 +2,6 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.control.DeploymentTopic;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
@@ -39,13 +38,6 @@ final class Exposure {
 
     /** Exposes the tasks that may read or write a partition. */
     void ofPartition(TopicPartition partition, long durationMs) {
-        if (partition.topic().equals(GlobalRows.TOPIC)) {
-            ofDelay(durationMs); // an instance that starts opens no task before it has read the topic
-        }
-        if (partition.topic().equals(DeploymentTopic.nameFor(app.id()))
-                && app.instances().stream().anyMatch(SimulatedInstance::isStarting)) {
-            ofDelay(durationMs); // nor before it has checked and recorded its deployment
-        }
         app.tasks().stream().filter(task -> needs(task, partition)).forEach(task -> ofTask(task.id(), durationMs));
     }
 

@@ -64,7 +64,7 @@ final class StartDefects {
                 LogClient.class,
                 log,
                 "openReader",
-                (LogReader reader) -> Defect.isWithin("checkDeployment") || Defect.isWithin("joinGroup")
+                (LogReader reader) -> Defect.isWithin("checkDeployment") || Defect.isWithin("recordDeployment")
                         ? Proxies.mapping(
                                 LogReader.class,
                                 reader,
