@@ -24,6 +24,15 @@ public interface TransactionalSink<K extends @Nullable Object, V extends @Nullab
      */
     SinkWriter<K, V> open(TopicPartition partition);
 
+    /**
+     * Checks that this sink can write to its system, without taking over a partition. Each instance calls it at its start,
+     * and waits a few seconds for it. By default it checks nothing.
+     *
+     * <p>An exception of the category {@link io.streamwright.errors.ErrorCategory#INVALID_CONFIGURATION} fails that start, while
+     * other instances keep running. Any other is left to the tasks that open the sink.
+     */
+    default void check() {}
+
     /** Returns how many calls of this sink and its writers an instance runs at once, whatever its number of tasks. */
     default int concurrency() {
         return 4;

@@ -63,6 +63,19 @@ public record Blueprint(
         return subTopologies.stream().flatMap(part -> part.sinks().stream()).toList();
     }
 
+    /** Returns the transactional sinks, each once. */
+    public List<SinkDefinition<?, ?>> transactionalSinks() {
+        return subTopologies.stream()
+                .flatMap(part -> part.nodes().stream())
+                .flatMap(node -> node instanceof ProcessorNode processor
+                                && processor.work() instanceof ProcessorNode.FreeKey work
+                        ? work.sinks().stream()
+                        : Stream.empty())
+                .flatMap(operator -> operator.sinks().stream())
+                .distinct()
+                .toList();
+    }
+
     /** Returns the full names of the topics that sinks write, except those that are chosen for each record. */
     public Set<String> outputs(String applicationId) {
         return sinks().stream()

@@ -51,7 +51,8 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
             Supplier<? extends Processor<?, ?, ?, ?>> supplier,
             boolean isBuiltIn,
             boolean isDecorated,
-            Optional<DelaysRecords.Cause> delay)
+            Optional<DelaysRecords.Cause> delay,
+            Optional<WritesSinks> sinks)
             implements Work {}
 
     /**

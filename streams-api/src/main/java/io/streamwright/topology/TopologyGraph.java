@@ -218,7 +218,8 @@ public final class TopologyGraph {
                         wrapped,
                         isBuiltIn(supplier),
                         isDecorated,
-                        supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty()),
+                        supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty(),
+                        supplier instanceof WritesSinks sinks ? Optional.of(sinks) : Optional.empty()),
                 wrapped,
                 parents);
     }
@@ -295,7 +296,7 @@ public final class TopologyGraph {
         add(new ProcessorNode(
                 processor,
                 List.of(source.name()),
-                new ProcessorNode.FreeKey(supplier, isBuiltIn(supplier), false, Optional.empty()),
+                new ProcessorNode.FreeKey(supplier, isBuiltIn(supplier), false, Optional.empty(), Optional.empty()),
                 Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());

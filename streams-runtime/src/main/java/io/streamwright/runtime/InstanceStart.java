@@ -104,6 +104,9 @@ final class InstanceStart {
         RebalanceParticipant participant = member.createParticipant();
 
         topics.requireTopicsOfSettings(verified.isShadow());
+        if (!verified.isShadow()) { // a shadow writes to no sink
+            new SinkChecks(services, threads.work().blockingCalls()).run();
+        }
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
         deleteReplacedState();

@@ -65,10 +65,11 @@ class ConfigMistakeTest {
         Properties settings = harness.settings();
         settings.put(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG, "false");
 
-        assertThat(failureAtTheStart(copyingTo("nowhere"), settings))
-                .contains("topic nowhere does not exist")
-                .contains("embedded.auto.create.topics is off")
-                .contains("create it, or switch that on");
+        assertThatThrownBy(new StreamsApp(copyingTo("nowhere"), settings, log)::start)
+                .hasMessageContainingAll(
+                        "topic nowhere does not exist",
+                        "embedded.auto.create.topics is off",
+                        "create it, or switch that on");
     }
 
     @Test

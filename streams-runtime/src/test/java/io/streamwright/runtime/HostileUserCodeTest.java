@@ -198,8 +198,7 @@ class HostileUserCodeTest {
                 .addSink("sink", "nowhere", new StringSerializer(), new LongSerializer(), "count");
         for (int attempt = 0; attempt < 2; attempt++) {
             StreamsApp app = new StreamsApp(nowhere, harness.settings("embedded.auto.create.topics", "false"));
-            app.start();
-            assertThatThrownBy(() -> app.awaitCaughtUp(AppHarness.LONG)).hasMessageContaining("nowhere does not exist");
+            assertThatThrownBy(app::start).hasMessageContaining("nowhere does not exist");
             assertThat(app.close(AppHarness.LONG)).isTrue();
         }
     }

@@ -253,7 +253,7 @@ public final class SimulatedInstance {
             return false;
         }
         if (isStarting()) {
-            return stepStart();
+            return stepBlockingCall() || stepStart();
         }
         boolean worked = stepThreads(random);
         failures.first().ifPresent(SimulatedInstance::reportStop);
@@ -299,10 +299,7 @@ public final class SimulatedInstance {
             process.stepFollowers();
         }
         boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || process.stepCommitters());
-        if (nowMs >= blockingCallsStalledUntilMs && !blockingCalls.isEmpty()) {
-            blockingCalls.remove().run();
-            worked = true;
-        }
+        worked |= stepBlockingCall();
         if (process.globals().isPresent()) {
             worked |= random.nextInt(8) == 0 || process.stepGlobals();
         }
@@ -318,6 +315,14 @@ public final class SimulatedInstance {
             crash();
         }
         return worked;
+    }
+
+    private boolean stepBlockingCall() {
+        if (cluster.timeline().elapsedMs() < blockingCallsStalledUntilMs || blockingCalls.isEmpty()) {
+            return false;
+        }
+        blockingCalls.remove().run();
+        return true;
     }
 
     void stepBackground() {

@@ -122,8 +122,7 @@ class StreamsAppTest {
 
         Topology elsewhere = new Topology().addSource("source", "in").addSink("sink", "nowhere", "source");
         StreamsApp app = new StreamsApp(elsewhere, harness.settings("embedded.auto.create.topics", "false"));
-        app.start();
-        assertThatThrownBy(() -> app.awaitCaughtUp(AppHarness.LONG))
+        assertThatThrownBy(app::start)
                 .hasMessageContaining("output topic nowhere does not exist")
                 .hasMessageContaining("create it, or switch that on");
         app.close();

@@ -7,12 +7,21 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkTopic;
+import io.streamwright.topology.WritesSinks;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Supplies the processors that hand the serialized records of a sink's topic to the task, which writes them. */
-public record SinkOperator(Supplier<SinkTopic> topic) implements ProcessorSupplier<byte[], byte[], Void, Void> {
+public record SinkOperator(Supplier<SinkTopic> topic)
+        implements ProcessorSupplier<byte[], byte[], Void, Void>, WritesSinks {
+    @Override
+    public List<SinkDefinition<?, ?>> sinks() {
+        return topic.get().sinks();
+    }
+
     @Override
     public Processor<byte[], byte[], Void, Void> get() {
         return new Processor<>() {

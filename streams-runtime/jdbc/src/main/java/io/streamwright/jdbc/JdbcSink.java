@@ -51,6 +51,11 @@ final class JdbcSink<K extends @Nullable Object, V extends @Nullable Object> imp
         return withPrepared((batches, revision) -> new JdbcWriter<>(transactions, batches, positions.claim(partition)));
     }
 
+    @Override
+    public void check() {
+        var _ = revision();
+    }
+
     /** Returns the {@link TableIdentity#revision} of a mirrored table. */
     long revision() {
         return withPrepared((batches, revision) -> revision);

@@ -57,6 +57,11 @@ public final class MirroredTable<K, V> implements MirrorSink<K, V> {
     }
 
     @Override
+    public void check() {
+        sink.check();
+    }
+
+    @Override
     public int concurrency() {
         return sink.concurrency();
     }

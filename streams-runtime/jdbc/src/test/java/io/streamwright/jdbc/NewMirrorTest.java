@@ -2,6 +2,7 @@ package io.streamwright.jdbc;
 
 import static io.streamwright.jdbc.Columns.column;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
@@ -66,6 +67,14 @@ final class NewMirrorTest {
         shop.run(this::mirrorConcatenation);
 
         assertThat(rows("t")).containsExactly("a=13", "b=2", "c=4");
+    }
+
+    @Test
+    void tableLacksAColumn_startFailsWithTheStatementThatAddsIt() throws Exception {
+        shop.execute("CREATE TABLE t (k TEXT PRIMARY KEY)");
+
+        assertThatThrownBy(() -> shop.start(this::mirrorConcatenation).close())
+                .hasMessageContainingAll("sink t cannot be used", "ADD COLUMN");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TopicCatalog;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
@@ -26,6 +27,8 @@ import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,21 +121,32 @@ public final class TopicSetup implements TopicCatalog {
     }
 
     /**
-     * Looks up the given output topics in one request, so that no task waits for that. A task that finds one missing
-     * or inaccessible looks it up itself, and reports the failure.
+     * Looks up the given output topics in one request, so that no task waits for that. After an outage, each task looks up its own.
+     *
+     * @throws StreamsException if checks are strict and a topic is missing, invalid or inaccessible, since no task could open then
      */
     public void lookUpOutputs(Set<String> outputs) {
         Set<String> external = Sets.difference(outputs, internalPartitions.keySet());
-        if (!external.isEmpty()) {
-            try {
-                if (topics.areMadeByOthers()) {
-                    topics.partitionCounts(external).forEach(this::update);
-                } else if (autoCreate && strictness == Strictness.LENIENT) {
-                    external.forEach(this::lookUpOrCreate); // only strict tasks look them up before their first record
-                }
-            } catch (KafkaException e) {
-                LOG.debug("output topics {} are looked up when they are first written", external, e);
+        if (external.isEmpty()) {
+            return;
+        }
+        try {
+            if (topics.areMadeByOthers()) {
+                topics.partitionCounts(external).forEach(this::update);
+            } else if (autoCreate && strictness == Strictness.LENIENT) {
+                external.forEach(this::lookUpOrCreate); // only strict tasks look them up before their first record
             }
+            if (!autoCreate && strictness == Strictness.STRICT) {
+                Sets.difference(external, outputPartitions.keySet()).forEach(this::lookUpOrCreate);
+            }
+        } catch (KafkaException e) {
+            boolean isMismatch = e instanceof UnknownTopicOrPartitionException
+                    || e instanceof InvalidTopicException
+                    || e instanceof AuthorizationException;
+            if (isMismatch && strictness == Strictness.STRICT) {
+                throw new StreamsException("the application cannot write its output: " + e.getMessage(), e);
+            }
+            LOG.debug("output topics {} are looked up when they are first written", external, e);
         }
     }
 

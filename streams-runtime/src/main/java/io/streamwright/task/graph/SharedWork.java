@@ -24,7 +24,7 @@ public final class SharedWork {
         return type.cast(byNode.computeIfAbsent(node, any -> factory.get()));
     }
 
-    Executor blockingCalls() {
+    public Executor blockingCalls() {
         return blockingCalls;
     }
 }
