@@ -80,7 +80,10 @@ final class TransactionsCommand implements Runnable {
                         + ". They may still be running. Run this again when all brokers are in sync, with DESCRIBE on all"
                         + " transactional ids. If they remain, see docs/operate/kafka.md#skipped-markers");
             }
-            streams.out().println("topic " + topic + " lacks no marker");
+            streams.out()
+                    .println(
+                            "topic " + topic
+                                    + " lacks no marker of a complete transaction. If its readers keep waiting, run this again");
         }
     }
 

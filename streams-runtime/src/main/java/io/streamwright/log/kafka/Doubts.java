@@ -52,6 +52,15 @@ final class Doubts {
         return doubt == null ? Set.of() : doubt.partitions;
     }
 
+    /** Returns a coordinator's answer, or the complete transaction of an earlier check if that has a later epoch. */
+    TransactionDescription newest(String id, TransactionDescription answer) {
+        Doubt doubt = byId.get(id);
+        TransactionDescription seen = doubt == null ? null : doubt.last;
+        return seen != null && seen.producerId() == answer.producerId() && seen.producerEpoch() > answer.producerEpoch()
+                ? seen
+                : answer;
+    }
+
     private static boolean isSame(TransactionDescription one, @Nullable TransactionDescription other) {
         return other != null
                 && other.state() == one.state()

@@ -478,6 +478,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     }
 
     private void ended(OpenTransaction open) {
+        open.targets().ended();
         switch (completion) {
             case VISIBLE -> ends.awaitVisible(transactionalId, open.targets());
             case DECIDED -> ends.defer(transactionalId, open.targets());

@@ -386,15 +386,19 @@ final class MissingMarkers {
             Map<String, TransactionDescription> described = describe(pending, timeout, unsettled);
             boolean hadAborted = !aborted.isEmpty();
             Set<String> ongoing = new HashSet<>();
-            described.forEach((id, last) -> {
+            described.forEach((id, answer) -> {
+                TransactionDescription last = doubts.newest(id, answer);
+                TransactionTargets known = own.get(id);
                 switch (last.state()) {
                     case ONGOING -> {
-                        // If our writer is alive, this is the transaction of a successor, which has settled the id.
-                        if (!own.containsKey(id) || own.get(id).isAbandoned()) {
+                        if (known != null && known.hasEnded() && !known.isStable()) {
+                            // A stale answer would let us reuse the id, or erase an outcome that a marker needs.
+                            unsettled.put(id, Set.of());
+                        } else if (known == null || known.isAbandoned()) {
                             ongoing.add(id);
                             aborted.put(id, last.topicPartitions());
                             unsettled.put(id, last.topicPartitions());
-                        }
+                        } // Otherwise this is the transaction of a successor, which has settled the id.
                     }
                     case COMPLETE_COMMIT, COMPLETE_ABORT, EMPTY -> ended.put(id, last);
                     default -> unsettled.put(id, last.topicPartitions());

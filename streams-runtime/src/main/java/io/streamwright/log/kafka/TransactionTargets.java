@@ -17,6 +17,7 @@ final class TransactionTargets {
     private volatile Optional<String> group = Optional.empty();
     private volatile long begunMs;
     private volatile boolean commitRequested;
+    private volatile boolean ended;
     private volatile boolean abandoned;
     private volatile Supplier<Boolean> stability = () -> false;
 
@@ -53,6 +54,15 @@ final class TransactionTargets {
 
     boolean isCommitRequested() {
         return commitRequested;
+    }
+
+    /** Notes that the coordinator has acknowledged its commit or abort. */
+    void ended() {
+        ended = true;
+    }
+
+    boolean hasEnded() {
+        return ended;
     }
 
     void committed(Supplier<Boolean> becomesStable) {

@@ -39,6 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
@@ -358,6 +359,51 @@ final class MissingMarkersTest {
             assertThatThrownBy(() -> log.topics().endTransaction(partition, ends.get(partition) - 1, true))
                     .hasMessageContaining("is still running");
             producer.commitTransaction();
+        }
+    }
+
+    /** The stale answers must neither free the id nor have it fenced, which would erase the outcome. */
+    @Test
+    void markerIsSkipped_andAFormerCoordinatorCallsTheTransactionOngoing_itsOutcomeIsKept() {
+        String id = "markers-outdated";
+        WriterOptions options = options(id, LONG);
+        AtomicReference<DescribeTransactionsResult> stale = new AtomicReference<>();
+        Admin misled = Proxies.around(
+                Admin.class,
+                admin,
+                (method, _, call) ->
+                        method.equals("describeTransactions") && stale.get() != null ? stale.get() : call.get());
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Admin getAdmin(Map<String, Object> config) {
+                return Proxies.around(
+                        Admin.class, misled, (method, _, call) -> method.equals("close") ? null : call.get());
+            }
+        };
+        try (LogClient own = Logs.open(broker.address(), Map.of("default.client.supplier", clients));
+                TransactionalWriter writer = own.openWriter(options);
+                KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
+            KafkaFailures.await(admin.createTopics(Set.of(new NewTopic(id, Map.of(0, List.of(PEER)))))
+                    .all());
+            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(writer) == 0);
+            begin(writer, "committed");
+            writer.flush().join();
+            DescribeTransactionsResult ongoing = admin.describeTransactions(Set.of(id));
+            KafkaFailures.await(ongoing.all());
+            peer.stop();
+            writer.commit().join();
+            MissingMarkers successor = markersWith(misled);
+            assertThat(successor.settle(Set.of(id), options, Optional.empty())).containsOnlyKeys(id);
+
+            stale.set(ongoing);
+            assertThat(GroupCommitSupport.of(own).settle(Set.of(id), options, "group"))
+                    .containsOnlyKeys(id);
+            assertThat(successor.settle(Set.of(id), options, Optional.empty())).containsOnlyKeys(id);
+
+            assertThat(describe(writer).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+        } finally {
+            KafkaFailures.await(admin.deleteTopics(Set.of(id)).all());
+            KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
     }
 
