@@ -71,17 +71,23 @@ public record DeploymentTopic(LogClient log, String applicationId) {
      * @throws TopicAuthorizationException if it is listed, and this user may not read it
      */
     public DeploymentImage read() {
-        return readIfAmong(log.topics().names());
+        return readIfAmong(currentTopics());
     }
 
     /** Like {@link #read}, but returns a hidden image if this user may not read the topic. */
     public DeploymentImage readIfAllowed() {
-        Set<String> listed = log.topics().names();
+        Set<String> listed = currentTopics();
         try {
             return readIfAmong(listed);
         } catch (TopicAuthorizationException refused) {
             return empty(DeploymentImage.Presence.HIDDEN, listed);
         }
+    }
+
+    /** Every start and command reads an image first, so their other lookups are current too. */
+    private Set<String> currentTopics() {
+        log.topics().forgetStaleBrokers();
+        return log.topics().names();
     }
 
     private DeploymentImage readIfAmong(Set<String> listed) {

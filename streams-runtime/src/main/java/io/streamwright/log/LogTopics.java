@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -48,6 +49,22 @@ public interface LogTopics {
      * waited then throws {@link org.apache.kafka.common.errors.ThrottlingQuotaExceededException}.
      */
     default void waitForQuotaWhile(BooleanSupplier isWanted) {}
+
+    /**
+     * Keeps later lookups away from brokers that have lost their partitions and groups without knowing it. Call it before lookups that must
+     * show all that was committed until now.
+     */
+    default void forgetStaleBrokers() {}
+
+    /**
+     * Finds out whether a partition does have an offset that a reader has reported as out of range, as a former leader does with its
+     * successor's records. The default is for logs without such leaders.
+     *
+     * @param calls runs the blocking requests
+     */
+    default CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /** Returns the names of the topics that this client may describe. Others are left out without any sign. */
     Set<String> names();
@@ -287,7 +304,8 @@ public interface LogTopics {
     default void checkWriter(String transactionalId) {}
 
     /**
-     * Returns the offsets that a group has committed; partitions without one are left out.
+     * Returns the offsets that a group has committed; partitions without one are left out. It first {@linkplain #forgetStaleBrokers forgets
+     * stale brokers}, so end offsets that are looked up afterwards include the records of those commits.
      *
      * @throws org.apache.kafka.common.errors.UnstableOffsetCommitException if a transaction on one of them is undecided
      *     (KIP-447); try again

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -150,7 +151,10 @@ final class WorkerInput implements TaskInput {
             e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
                 ScheduledTask scheduled = byInput.get(partition);
                 if (scheduled != null) {
-                    Runnable confirm = scheduled.task().inputs().outOfRange(partition, offset);
+                    Runnable confirm = scheduled
+                            .task()
+                            .inputs()
+                            .outOfRange(partition, offset, e instanceof LogTruncationException);
                     ownership.check(scheduled.memberSince(), confirm, () -> {});
                 }
             });

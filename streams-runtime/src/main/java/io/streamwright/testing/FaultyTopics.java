@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,6 +46,16 @@ final class FaultyTopics implements LogTopics {
     @Override
     public void waitForQuotaWhile(BooleanSupplier isWanted) {
         topics.waitForQuotaWhile(isWanted);
+    }
+
+    @Override
+    public void forgetStaleBrokers() {
+        topics.forgetStaleBrokers();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
+        return topics.refutesOutOfRange(partition, offset, calls);
     }
 
     @Override

@@ -113,6 +113,11 @@ public final class PartitionLookups {
                 .get(partitions);
     }
 
+    /** Looks up {@link LogTopics#refutesOutOfRange}. */
+    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset) {
+        return log.topics().refutesOutOfRange(partition, offset, log.blockingCalls());
+    }
+
     /** Looks up an offset of one partition. */
     public CompletableFuture<Long> offset(TopicPartition partition, OffsetQuery query) {
         return only(offsets(Set.of(partition), query));

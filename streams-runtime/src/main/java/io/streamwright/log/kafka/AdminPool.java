@@ -12,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.apache.kafka.clients.admin.Admin;
@@ -76,9 +77,22 @@ final class AdminPool extends AbstractInvocationHandler {
 
     /** Returns the client that would get a pool's next call. Any other client is returned as it is. */
     static Admin unwrap(Admin admin) {
+        return poolOf(admin).map(pool -> pool.leastBusy().admin()).orElse(admin);
+    }
+
+    /** Returns all clients of a pool, or any other client alone. */
+    static List<Admin> clientsOf(Admin admin) {
+        return poolOf(admin).map(AdminPool::clients).orElse(List.of(admin));
+    }
+
+    private static Optional<AdminPool> poolOf(Admin admin) {
         return Proxy.isProxyClass(admin.getClass()) && Proxy.getInvocationHandler(admin) instanceof AdminPool pool
-                ? pool.leastBusy().admin()
-                : admin;
+                ? Optional.of(pool)
+                : Optional.empty();
+    }
+
+    private synchronized List<Admin> clients() {
+        return members.stream().map(Member::admin).toList();
     }
 
     private synchronized Member leastBusy() {

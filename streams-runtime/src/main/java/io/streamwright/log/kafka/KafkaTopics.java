@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Collections2;
@@ -10,6 +11,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -113,6 +116,9 @@ record KafkaTopics(
     private static final long CREATION_POLL_MS = 5;
     private static final int FETCH_LIMIT_MS = 60_000;
 
+    /** A consumer keeps fetching from a former leader until either of them gets new metadata. */
+    private static final long FORMER_LEADER_BACKOFF_MS = 500;
+
     /** How long a lookup of offsets waits for all partitions before it suspects that one is unavailable or deleted. */
     private static final long OFFSETS_WAIT_MS = 200;
 
@@ -136,6 +142,26 @@ record KafkaTopics(
         } catch (TopicAuthorizationException refused) {
             throw acls.explainTopic(refused, AclOperation.CREATE, Set.of(topic));
         }
+    }
+
+    @Override
+    public void forgetStaleBrokers() {
+        contact.ensure();
+        StaleBrokers.forget(requests, clock);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
+        return BoundedLookup.send(calls, () -> {
+            forgetStaleBrokers();
+            Set<TopicPartition> one = Set.of(partition);
+            boolean isInRange = offset <= getOnlyElement(endOffsets(one).values())
+                    && offset >= getOnlyElement(startOffsets(one).values());
+            if (isInRange) {
+                Pause.forMs(FORMER_LEADER_BACKOFF_MS);
+            }
+            return isInRange;
+        });
     }
 
     @Override
@@ -615,6 +641,7 @@ record KafkaTopics(
         if (partitions.isEmpty()) {
             return Map.of();
         }
+        forgetStaleBrokers();
         Map<TopicPartition, OffsetAndMetadata> result = fetchStableOffsets(groupId, partitions);
         // A partition without an offset maps to null; one for which the broker returned an error is absent.
         Set<TopicPartition> unstable = new HashSet<>(partitions);

@@ -8,6 +8,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.KafkaAdminClient;
 import org.apache.kafka.clients.admin.internals.AdminApiFuture;
 import org.apache.kafka.clients.admin.internals.AdminApiHandler;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -24,16 +25,21 @@ final class LeaderRequests {
      */
     static <V> V call(Admin client, TopicPartition partition, AdminApiHandler<TopicPartition, V> handler, int timeoutMs)
             throws ReflectiveOperationException {
-        Admin admin = AdminPool.unwrap(client);
+        return KafkaFailures.await(send(AdminPool.unwrap(client), partition, handler, timeoutMs));
+    }
+
+    /** As {@link #call}, but does not wait. The handler chooses the broker for its key, and the client must not be a pool. */
+    static <K, V> KafkaFuture<V> send(Admin admin, K key, AdminApiHandler<K, V> handler, int timeoutMs)
+            throws ReflectiveOperationException {
         if (!(admin instanceof KafkaAdminClient)) {
             throw new NoSuchMethodException(admin.getClass().getName() + ".invokeDriver");
         }
         Method driver = KafkaAdminClient.class.getDeclaredMethod(
                 "invokeDriver", AdminApiHandler.class, AdminApiFuture.class, Integer.class);
         driver.setAccessible(true);
-        var response = AdminApiFuture.<TopicPartition, V>forKeys(Set.of(partition));
+        var response = AdminApiFuture.<K, V>forKeys(Set.of(key));
         driver.invoke(admin, handler, response, timeoutMs);
-        return KafkaFailures.await(response.get(partition));
+        return response.get(key);
     }
 
     /** Calls the constructor that takes the arguments and then a {@code LogContext}, whose package differs between releases. */

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Fills a task's input queues with fetched records, and keeps the consumer's positions consistent with them.
  *
  * <p>If the next offset of a partition is out of range, the queued records are processed first. Then the task continues
- * at the source's reset offset and logs the gap, or fails if the source has no reset policy.
+ * at the source's reset offset and logs the gap, or fails if the source has no reset policy. A former leader says
+ * the same of its successor's offsets, so the task reads on if the log refutes the report.
  *
  * <p>Confined to the task's thread.
  */
@@ -179,13 +180,17 @@ public final class TaskInputs {
     /**
      * Stops reading a partition whose next offset the log no longer has.
      *
+     * @param isTruncated whether a later leader epoch has shown that, so that the offset may now be that of another record
      * @return to be run once it is certain that no later owner of the task has consumed and purged the records
      */
-    public Runnable outOfRange(TopicPartition partition, long offset) {
-        var gap = new Gap(offset, false);
+    public Runnable outOfRange(TopicPartition partition, long offset, boolean isTruncated) {
+        CompletableFuture<Boolean> isRefuted = isTruncated
+                ? CompletableFuture.completedFuture(false)
+                : input.lookups().refutesOutOfRange(partition, offset);
+        var gap = new Gap(offset, isRefuted, false);
         lost.put(partition, gap);
         topicIds.outOfRange(partition);
-        return () -> lost.replace(partition, gap, new Gap(offset, true));
+        return () -> lost.replace(partition, gap, new Gap(offset, isRefuted, true));
     }
 
     /**
@@ -200,7 +205,17 @@ public final class TaskInputs {
         }
         Map.copyOf(lost).forEach((partition, gap) -> {
             InputQueue queue = queues.queue(partition);
-            if (gap.isConfirmed() && queue.size() == 0 && !(queue.isSuspended() && queue.hidden() > 0)) {
+            if (!gap.isConfirmed() || !gap.isRefuted().isDone()) {
+                return;
+            }
+            if (PartitionLookups.resultOf(gap.isRefuted())) {
+                LOG.warn(
+                        "task {} fetches offset={} of {} again: a former leader lacks it",
+                        task,
+                        gap.offset(),
+                        partition);
+                lost.remove(partition);
+            } else if (queue.size() == 0 && !(queue.isSuspended() && queue.hidden() > 0)) {
                 CompletableFuture<Long> reset =
                         resets.computeIfAbsent(partition, any -> lookUpReset(partition, gap.offset()));
                 if (reset.isDone()) {
@@ -255,5 +270,5 @@ public final class TaskInputs {
         return handedRecords;
     }
 
-    private record Gap(long offset, boolean isConfirmed) {}
+    private record Gap(long offset, CompletableFuture<Boolean> isRefuted, boolean isConfirmed) {}
 }

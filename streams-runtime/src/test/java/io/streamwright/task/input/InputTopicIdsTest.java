@@ -57,7 +57,7 @@ final class InputTopicIdsTest {
     void rewindComesBetweenAnOutOfRangeErrorAndItsReset_nextFetchFromTheNewTopicIsRefused() {
         fetch(0, 10);
         recreate();
-        inputs.outOfRange(INPUT, 10);
+        inputs.outOfRange(INPUT, 10, /* isTruncated= */ false);
 
         inputs.rewind(queue, 5, -1);
         fetch(5, 30);
@@ -83,7 +83,7 @@ final class InputTopicIdsTest {
         inputs.skipGaps();
 
         recreate();
-        inputs.outOfRange(INPUT, 10);
+        inputs.outOfRange(INPUT, 10, /* isTruncated= */ false);
         fetch(10, 30);
 
         assertThatThrownBy(inputs::skipGaps).hasMessageContaining("deleted and recreated");

@@ -1,0 +1,111 @@
+package io.streamwright.runtime;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.Topology;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import io.streamwright.log.simulated.Proxies;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A reader reports the committed offset as out of range, although the partition's present leader has it. */
+final class FormerLeaderTest {
+    private static final TopicPartition INPUT = new TopicPartition("in", 0);
+    private static final Map<TopicPartition, Long> COMMITTED = Map.of(INPUT, 2L);
+
+    private final AtomicReference<OffsetOutOfRangeException> report = new AtomicReference<>();
+    private AppHarness harness;
+
+    @BeforeEach
+    void commitAnOffset(@TempDir Path directory) throws InterruptedException {
+        harness = new AppHarness(directory, new Reporting());
+        harness.createTopic("in", 1);
+        harness.createTopic("out", 1);
+        harness.write("in", "a", "1");
+        harness.runToEnd(copy());
+        harness.write("in", "b", "2");
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "earliest", "latest"})
+    void formerLeaderLacksTheOffset_eachRecordIsProcessedOnce(String policy) throws InterruptedException {
+        report.set(new OffsetOutOfRangeException(COMMITTED));
+
+        harness.runToEnd(copy(), "consumer.auto.offset.reset", policy);
+
+        assertThat(report).hasValue(null);
+        assertThat(harness.read("out")).containsExactly("a=1@0", "b=2@0");
+    }
+
+    @Test
+    void partitionWasTruncatedAndHasGrownAgain_taskStops() {
+        report.set(new LogTruncationException(COMMITTED, Map.of()));
+
+        try (StreamsApp app = harness.app(copy(), harness.settings())) {
+            app.start();
+
+            assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("the records between are lost");
+        }
+    }
+
+    private static Topology copy() {
+        return new Topology().addSource("source", "in").addSink("sink", "out", "source");
+    }
+
+    private final class Reporting implements LogProvider {
+        @Override
+        public boolean accepts(String address) {
+            return true;
+        }
+
+        @Override
+        public LogClient open(String address, Map<String, ?> config) {
+            return Proxies.around(LogClient.class, Logs.open(address, config), (method, _, call) -> switch (method) {
+                case "topics" -> refuting((LogTopics) call.get());
+                case "openReader" -> reporting((LogReader) call.get());
+                default -> call.get();
+            });
+        }
+
+        private static LogTopics refuting(LogTopics topics) {
+            return Proxies.around(
+                    LogTopics.class,
+                    topics,
+                    (method, _, call) -> method.equals("refutesOutOfRange") ? completedFuture(true) : call.get());
+        }
+
+        private LogReader reporting(LogReader reader) {
+            var isPositioned = new AtomicBoolean();
+            return Proxies.around(LogReader.class, reader, (method, arguments, call) -> {
+                if (method.equals("seek") && arguments[0].equals(INPUT)) {
+                    isPositioned.set(true);
+                }
+                if (method.equals("poll") && isPositioned.get() && report.get() != null) {
+                    throw report.getAndSet(null);
+                }
+                return call.get();
+            });
+        }
+    }
+}
