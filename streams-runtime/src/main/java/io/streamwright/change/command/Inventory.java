@@ -63,8 +63,7 @@ public record Inventory(
         for (String topic : Sets.difference(Sets.union(recorded.internal().keySet(), recorded.inputs()), listed)) {
             switch (check.presenceOf(topic)) {
                 case HIDDEN -> check.need(topic, READ);
-                case PRESENT -> check.refuse("topic " + topic + " exists, but is not listed yet. Try again");
-                case ABSENT -> {}
+                case PRESENT, ABSENT -> check.requireAbsent(topic);
             }
         }
         if (History.hidesReplays(check, () -> image)) {

@@ -13,6 +13,7 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.Refusals;
+import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.loop.Causes;
 import io.streamwright.topology.SinkDefinition;
 import java.util.HashMap;
@@ -96,6 +97,13 @@ public final class Preflight {
                 return Presence.HIDDEN;
             }
         });
+    }
+
+    /** Refuses if a topic exists that was not listed. */
+    void requireAbsent(String topic) {
+        if (presenceOf(topic) == Presence.PRESENT || UnlistedTopics.exists(topics, topic)) {
+            refuse("topic " + topic + " exists, but is not listed yet. Try again");
+        }
     }
 
     /** Notes operations on a topic that the command needs. CREATE is for a topic that it recreates. */

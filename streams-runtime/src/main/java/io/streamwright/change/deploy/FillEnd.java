@@ -5,11 +5,13 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EndCheck;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.loop.Jitter;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +58,10 @@ public final class FillEnd {
     private void removeIfFinished(RowTransit transit) {
         RecordedFill own = transit.recorded();
         var offsets = new FillOffsets(topics.lastCommittedOffsets(applicationId));
-        Set<String> existing = topics.names();
+        Set<String> listed = topics.names();
+        Set<String> existing = own.inputs().keySet().stream()
+                .filter(input -> listed.contains(input) || UnlistedTopics.exists(topics, input))
+                .collect(Collectors.toSet());
         if (!transit.advance(offsets, existing, topics) || !offsets.isFinished(own, existing)) {
             return;
         }

@@ -3,6 +3,7 @@ package io.streamwright.change.deploy;
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.topology.Tables;
 import java.util.HashMap;
 import java.util.List;
@@ -74,13 +75,19 @@ final class RowTransit {
             if (isOver) {
                 return true;
             }
-            List<TopicPartition> partitions = topics.partitionCounts(carriers).entrySet().stream()
+            Map<String, Integer> counts = topics.partitionCounts(carriers);
+            if (carriers.stream()
+                    .anyMatch(topic -> !counts.containsKey(topic) && UnlistedTopics.exists(topics, topic))) {
+                return false;
+            }
+            List<TopicPartition> partitions = counts.entrySet().stream()
                     .flatMap(topic -> IntStream.range(0, topic.getValue())
                             .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
                     .toList();
             Map<TopicPartition, Long> read = new HashMap<>(topics.startOffsets(partitions));
             offsets.committed().forEach((input, offset) -> read.merge(input, offset.offset(), Math::max));
             if (roundsToBegin > 0 && hasReachedEnds(read)) {
+                topics.forgetStaleBrokers();
                 ends = topics.endOffsets(partitions);
                 roundsToBegin--;
             }
