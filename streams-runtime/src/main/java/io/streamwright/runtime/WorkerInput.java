@@ -6,6 +6,7 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.log.client.Truncations;
 import io.streamwright.loop.Causes;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.runtime.status.HungWorkers;
@@ -23,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -151,10 +151,8 @@ final class WorkerInput implements TaskInput {
             e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
                 ScheduledTask scheduled = byInput.get(partition);
                 if (scheduled != null) {
-                    Runnable confirm = scheduled
-                            .task()
-                            .inputs()
-                            .outOfRange(partition, offset, e instanceof LogTruncationException);
+                    Runnable confirm =
+                            scheduled.task().inputs().outOfRange(partition, offset, Truncations.isProven(e, partition));
                     ownership.check(scheduled.memberSince(), confirm, () -> {});
                 }
             });

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
@@ -59,8 +60,18 @@ final class FormerLeaderTest {
     }
 
     @Test
-    void partitionWasTruncatedAndHasGrownAgain_taskStops() {
+    void formerLeaderLacksTheEpoch_eachRecordIsProcessedOnce() throws InterruptedException {
         report.set(new LogTruncationException(COMMITTED, Map.of()));
+
+        harness.runToEnd(copy());
+
+        assertThat(report).hasValue(null);
+        assertThat(harness.read("out")).containsExactly("a=1@0", "b=2@0");
+    }
+
+    @Test
+    void partitionWasTruncatedAndHasGrownAgain_taskStops() {
+        report.set(new LogTruncationException(COMMITTED, Map.of(INPUT, new OffsetAndMetadata(1))));
 
         try (StreamsApp app = harness.app(copy(), harness.settings())) {
             app.start();

@@ -24,9 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,44 @@ final class ChangelogFollowerTest {
                 ChangelogFollower follower = follow(stores, role)) {
             assertThat(stores.position(STORE)).isEqualTo(3);
             assertThat(follower.isCaughtUp()).isEqualTo(role == FollowerRole.GLOBAL);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "STANDBY", "GLOBAL"})
+    void formerLeaderEndsBeforeThePosition_storeContinues(FollowerRole role) {
+        changelog.record("c", "1");
+        log.staleEnds.put(CHANGELOG, 1L);
+
+        assertThat(reopen(role)).containsExactly("a", "b", "c");
+        assertThat(applied).isEqualTo(1);
+    }
+
+    @Test
+    void formerLeaderLacksTheEpoch_readIsRetriable() {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
+            changelog.record("c", "1");
+            log.pollFailures.add(new LogTruncationException(Map.of(CHANGELOG, 2L), Map.of()));
+
+            assertThatThrownBy(() -> drain(follower)).isInstanceOf(RetriableException.class);
+            drain(follower);
+
+            assertThat(keys(stores)).containsExactly("a", "b", "c");
+        }
+    }
+
+    @Test
+    void leaderShowsWhereTheChangelogDiverges_taskStops() {
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, FollowerRole.STANDBY)) {
+            changelog.record("c", "1");
+            log.pollFailures.add(
+                    new LogTruncationException(Map.of(CHANGELOG, 2L), Map.of(CHANGELOG, new OffsetAndMetadata(1))));
+
+            assertThatThrownBy(() -> drain(follower))
+                    .isInstanceOf(StoreInvariantException.class)
+                    .hasMessageContaining("was truncated");
         }
     }
 

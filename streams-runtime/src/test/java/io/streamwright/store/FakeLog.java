@@ -16,6 +16,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -54,6 +56,12 @@ final class FakeLog implements LogClient {
 
     /** The results of offset lookups for partitions that have no leader. */
     final Map<TopicPartition, CompletableFuture<Long>> leaderless = new HashMap<>();
+
+    /** The end offsets that a former leader gives until it is forgotten. */
+    final Map<TopicPartition, Long> staleEnds = new HashMap<>();
+
+    /** What the next polls throw. */
+    final Queue<RuntimeException> pollFailures = new ArrayDeque<>();
 
     /** Whether a transaction with offsets is undecided. */
     boolean offsetsArePending;
@@ -205,7 +213,14 @@ final class FakeLog implements LogClient {
 
         @Override
         public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> asked) {
-            return offsets(asked, partition -> (long) partition.entries.size());
+            var ends = new HashMap<>(offsets(asked, partition -> (long) partition.entries.size()));
+            ends.replaceAll(staleEnds::getOrDefault);
+            return ends;
+        }
+
+        @Override
+        public void forgetStaleBrokers() {
+            staleEnds.clear();
         }
 
         @Override
@@ -320,6 +335,9 @@ final class FakeLog implements LogClient {
             pollTimeouts.add(timeout);
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptException("poll");
+            }
+            if (!pollFailures.isEmpty()) {
+                throw pollFailures.remove();
             }
             List<TopicPartition> read = List.copyOf(Sets.difference(positions.keySet(), paused));
             for (TopicPartition name : read) {

@@ -39,6 +39,7 @@ public final class PartitionLookups {
     private final BatchedLookup<OptionalLong> tombstoneRetentions;
     private final BatchedLookup<OptionalLong> wallClockRetentions;
     private final BatchedLookup<OptionalLong> compactionLags;
+    private final BatchedLookup<Long> confirmedEnds;
     private final Map<OffsetQuery, BatchedLookup<Long>> offsets = new ConcurrentHashMap<>();
     private final Map<Duration, BatchedLookup<Long>> offsetsByAge = new ConcurrentHashMap<>();
     private final Map<String, BatchedLookup<OffsetAndMetadata>> lastCommittedByGroup = new ConcurrentHashMap<>();
@@ -63,6 +64,10 @@ public final class PartitionLookups {
         this.tombstoneRetentions = ofTopic(topic -> log.topics().tombstoneRetentionMs(topic));
         this.wallClockRetentions = ofTopic(topic -> log.topics().wallClockRetentionMs(topic));
         this.compactionLags = ofTopic(topic -> log.topics().wallClockCompactionLagMs(topic));
+        this.confirmedEnds = new BatchedLookup<>(log.blockingCalls(), batch -> {
+            log.topics().forgetStaleBrokers();
+            return log.topics().requestOffsets(batch, OffsetQuery.END);
+        });
     }
 
     private <V> BatchedLookup<V> ofTopic(Function<String, V> property) {
@@ -111,6 +116,11 @@ public final class PartitionLookups {
                         any -> new BatchedLookup<>(
                                 log.blockingCalls(), batch -> log.topics().requestOffsets(batch, query)))
                 .get(partitions);
+    }
+
+    /** Looks up end offsets after {@link LogTopics#forgetStaleBrokers}. */
+    public CompletableFuture<Map<TopicPartition, Long>> confirmedEndOffsets(Collection<TopicPartition> partitions) {
+        return confirmedEnds.get(partitions);
     }
 
     /** Looks up {@link LogTopics#refutesOutOfRange}. */

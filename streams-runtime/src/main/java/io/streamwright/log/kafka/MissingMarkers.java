@@ -45,8 +45,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -485,6 +487,9 @@ final class MissingMarkers {
         try {
             LOG.warn("{}, which a broker had skipped (KAFKA-20734)", repair.end(open, open.state() == State.COMMITTED));
             return Marker.PRESENT;
+        } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException outdated) {
+            LOG.debug("the leader has a later marker than the broker that has said: {}", open.describe(), outdated);
+            return Marker.IN_DOUBT;
         } catch (KafkaException failure) {
             if (Refusals.isRefusal(failure)) {
                 denied.put(partition, true);

@@ -58,7 +58,7 @@ record ChangelogBounds(
         var topicId = lookups.topicId(partitions.get(0));
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
-        var ends = lookups.offsets(partitions, OffsetQuery.END);
+        var ends = endOffsets(lookups, replica);
         var readableEnds = role == FollowerRole.GLOBAL ? stableOffsets(lookups, replica) : ends;
         boolean mayLackWindows = mayRebuild && replica.firstLiveWindowMs().isPresent();
         var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.get(0)) > 0
@@ -87,6 +87,16 @@ record ChangelogBounds(
                         readableEnds.join(),
                         tombstoneHorizons,
                         committed.join()));
+    }
+
+    /** An end before the store's position stops the task, so it must not be the word of a former leader. */
+    private static CompletableFuture<Map<TopicPartition, Long>> endOffsets(PartitionLookups lookups, Replica replica) {
+        Map<TopicPartition, Long> positions = Maps.toMap(replica.partitions(), replica::position);
+        return lookups.offsets(positions.keySet(), OffsetQuery.END)
+                .thenCompose(ends -> positions.keySet().stream()
+                                .allMatch(partition -> offset(positions, partition) <= offset(ends, partition))
+                        ? CompletableFuture.completedFuture(ends)
+                        : lookups.confirmedEndOffsets(positions.keySet()));
     }
 
     /** A new leader's last stable offset can be behind what the store has read, which is no reason to rebuild it. */

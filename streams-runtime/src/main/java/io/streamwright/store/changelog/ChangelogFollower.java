@@ -3,6 +3,7 @@ package io.streamwright.store.changelog;
 import com.google.common.collect.Iterables;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.log.client.Truncations;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Heartbeat;
 import io.streamwright.store.snapshot.Downloads;
@@ -12,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -280,7 +281,9 @@ public final class ChangelogFollower implements AutoCloseable {
             replica.noteTombstoneRetention(bounds.tombstoneRetentionMs());
             cursors.forEach(cursor -> cursor.restart(bounds.endOffset(cursor.partition())));
             if (gap != null && positions().equals(before)) {
-                throw gap; // the log's bounds do not explain it, so it counts as a failed read
+                throw new NotLeaderOrFollowerException(
+                        "a former leader lacks offsets that the changelog has: " + gap.offsetOutOfRangePartitions(),
+                        gap);
             }
             gap = null;
         }
@@ -389,11 +392,9 @@ public final class ChangelogFollower implements AutoCloseable {
 
         private void recoverFrom(OffsetOutOfRangeException outOfRange) {
             LOG.info("changelogs no longer have the offsets {}", outOfRange.offsetOutOfRangePartitions());
-            if (outOfRange instanceof LogTruncationException) {
-                replica.partitions().stream()
-                        .filter(outOfRange.partitions()::contains)
-                        .forEach(verifier::truncated);
-            }
+            replica.partitions().stream()
+                    .filter(partition -> Truncations.isProven(outOfRange, partition))
+                    .forEach(verifier::truncated);
             unposition();
             gap = outOfRange;
         }
