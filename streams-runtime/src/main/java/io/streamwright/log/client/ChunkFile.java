@@ -3,7 +3,7 @@ package io.streamwright.log.client;
 import com.google.common.io.ByteStreams;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,23 +20,27 @@ import org.slf4j.LoggerFactory;
 public final class ChunkFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFile.class);
 
-    private final FileChannel file;
+    private final SeekableByteChannel file;
 
     /** Where each chunk starts, and where the last one ends. */
     private final List<Long> bounds = new ArrayList<>(List.of(0L));
 
     public ChunkFile(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        file = FileChannel.open(
-                Files.createTempFile(directory, "streamwright-transaction", null),
+        this(Files.newByteChannel(
+                Files.createTempFile(Files.createDirectories(directory), "streamwright-transaction", null),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+                StandardOpenOption.DELETE_ON_CLOSE));
     }
 
-    /** Adds a chunk. None may have been read yet. */
+    /** Takes over an empty file. */
+    public ChunkFile(SeekableByteChannel file) {
+        this.file = file;
+    }
+
+    /** Adds a chunk. A failure adds nothing, so the call can be repeated. */
     public void add(byte[] chunk) throws IOException {
-        Channels.newOutputStream(file).write(chunk);
+        Channels.newOutputStream(file.position(bounds.getLast())).write(chunk);
         bounds.add(file.position());
     }
 

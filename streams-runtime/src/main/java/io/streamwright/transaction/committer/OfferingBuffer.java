@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
+import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.Offer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,8 +23,9 @@ final class OfferingBuffer extends RecordBuffer {
     private Map<Offer, Integer> taken = Map.of();
     private int offeredRecords;
 
-    OfferingBuffer(BufferBudget budget, Function<TopicPartition, RecordCheck> checks, OfferedTopics topics) {
-        super(budget, checks);
+    OfferingBuffer(
+            TaskId task, BufferBudget budget, Function<TopicPartition, RecordCheck> checks, OfferedTopics topics) {
+        super(task, budget, checks);
         this.topics = topics;
     }
 

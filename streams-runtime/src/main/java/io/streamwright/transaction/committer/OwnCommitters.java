@@ -36,7 +36,11 @@ public final class OwnCommitters implements Committers {
         var committer = new OwnCommitter(task, load, resources, budget.appendCost, loops, open::remove);
         open.add(committer);
         return new BufferingWriter<>(
-                task, resources.membership().memberSince(), id, committer, () -> new RecordBuffer(budget, checks));
+                task,
+                resources.membership().memberSince(),
+                id,
+                committer,
+                () -> new RecordBuffer(task, budget, checks));
     }
 
     @Override

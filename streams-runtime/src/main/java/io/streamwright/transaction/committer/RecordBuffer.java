@@ -6,6 +6,8 @@ import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkFile;
+import io.streamwright.processor.TaskId;
+import io.streamwright.store.disk.WaitingWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The serialized output and changelog records of one transaction of a task. They are copied into a few large chunks,
- * which cost the garbage collector little, and which continue in a file when the heap budget is used up.
+ * which cost the garbage collector little, and which continue in a file when the heap budget is used up. On a full disk, the task waits for space.
  *
  * <p>The task's thread appends, seals and releases. Once sealed, the content does not change, and committers read it,
  * one at a time.
@@ -43,6 +45,7 @@ class RecordBuffer {
 
     private static final int FIXED_RECORD_BYTES = PREFIX_BYTES + RecordFields.MIN_BYTES;
 
+    private final TaskId task;
     private final BufferBudget budget;
     private final Function<TopicPartition, RecordCheck> checks;
     private final Map<TopicPartition, Integer> numbers = new HashMap<>();
@@ -66,7 +69,8 @@ class RecordBuffer {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long heapBytes;
 
-    RecordBuffer(BufferBudget budget, Function<TopicPartition, RecordCheck> checks) {
+    RecordBuffer(TaskId task, BufferBudget budget, Function<TopicPartition, RecordCheck> checks) {
+        this.task = task;
         this.budget = budget;
         this.checks = checks;
     }
@@ -136,20 +140,29 @@ class RecordBuffer {
                 if (chunk.remaining() >= FIXED_RECORD_BYTES) {
                     chunk.putInt(chunk.position(), END_OF_CHUNK);
                 }
-                if (overflow == null) {
+                ChunkFile file = overflow;
+                if (file == null) {
                     chunks.add(chunk.array());
                 } else {
-                    overflow.add(chunk.array());
+                    diskWrite().run(() -> file.add(chunk.array()));
                 }
             }
             if (overflows && overflow == null) {
-                overflow = new ChunkFile(budget.overflowDirectory());
+                diskWrite().run(() -> overflow = createFile());
             }
         } catch (IOException e) {
             throw new KafkaException(
                     "the output of a large transaction cannot be buffered in " + budget.overflowDirectory() + ": " + e,
                     e);
         }
+    }
+
+    private WaitingWrite diskWrite() {
+        return new WaitingWrite(budget.overflowDirectory().resolve(task.toString()));
+    }
+
+    ChunkFile createFile() throws IOException {
+        return new ChunkFile(budget.overflowDirectory());
     }
 
     /** Ends the appending. */

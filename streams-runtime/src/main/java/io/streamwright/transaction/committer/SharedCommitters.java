@@ -139,11 +139,16 @@ public final class SharedCommitters implements Committers {
         int memberSince = resources.membership().memberSince();
         if (offeredTopics.isEmpty()) {
             return new BufferingWriter<>(
-                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(budget, checks));
+                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(task, budget, checks));
         }
         OfferedTopics topics = offeredTopics.get();
         return new OfferingWriter(
-                task, memberSince, pattern, new Route(task), () -> new OfferingBuffer(budget, checks, topics), topics);
+                task,
+                memberSince,
+                pattern,
+                new Route(task),
+                () -> new OfferingBuffer(task, budget, checks, topics),
+                topics);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.loop.LoopThread;
+import io.streamwright.store.disk.WaitingWrite;
 import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ final class DiskSpaceWaitTest {
             LoopThread writer = LoopThread.start("writer", write);
             try {
                 assertThat(Warnings.of(
-                                DiskSpaceWait.class, () -> checkUntil(wait, () -> DiskSpaceWait.isWaiting(directory))))
+                                WaitingWrite.class, () -> checkUntil(wait, () -> DiskSpaceWait.isWaiting(directory))))
                         .anyMatch(warning -> warning.contains("is full; processing resumes when space is freed"));
 
                 if (spaceIsFreed) {

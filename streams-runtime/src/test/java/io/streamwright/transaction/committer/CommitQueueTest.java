@@ -77,8 +77,9 @@ class CommitQueueTest {
 
     /** Has a record for each output. */
     private static TaskCommit commit(TopicPartition... outputs) {
-        var records = new RecordBuffer(new BufferBudget(1 << 20, Duration.ofSeconds(1), Path.of("unused")), partition ->
-                (timestamp, key, value, headers) -> {});
+        var records = new RecordBuffer(
+                new TaskId(0, 0), new BufferBudget(1 << 20, Duration.ofSeconds(1), Path.of("unused")), partition ->
+                        (timestamp, key, value, headers) -> {});
         for (TopicPartition output : outputs) {
             records.append(output, 0, null, new byte[1], LogRecord.NO_HEADERS);
         }

@@ -1,16 +1,30 @@
 package io.streamwright.transaction.committer;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.ChunkFile;
+import io.streamwright.processor.TaskId;
+import io.streamwright.store.disk.WaitingWrite;
+import java.io.IOException;
 import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -20,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordBufferTest {
+    private static final TaskId TASK = new TaskId(0, 1);
     private static final long BUDGET_BYTES = 1 << 20;
     private static final Duration APPEND_TIME = Duration.ofSeconds(1);
 
@@ -30,7 +45,7 @@ class RecordBufferTest {
     @ValueSource(ints = {1, 300, 10_000})
     void records_areWrittenAsAppended_eachTime_withinTheBudget(int count) {
         var budget = new BufferBudget(BUDGET_BYTES, APPEND_TIME, directory);
-        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
+        var buffer = new RecordBuffer(TASK, budget, partition -> (timestamp, key, value, headers) -> {});
         Random random = new Random(count);
         List<String> appended = new ArrayList<>();
         for (int index = 0; index < count; index++) {
@@ -54,6 +69,60 @@ class RecordBufferTest {
         buffer.release();
         assertThat(budget.usedBytes()).isZero();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void fullDisk_isWaitedFor_untilSpaceIsFreedOrTheApplicationCloses(boolean spaceIsFreed) throws Exception {
+        var isDiskFull = new AtomicBoolean(true);
+        var isRunning = new AtomicBoolean(true);
+        var budget = new BufferBudget(BUDGET_BYTES, APPEND_TIME, directory);
+        var buffer = new RecordBuffer(TASK, budget, _ -> (_, _, _, _) -> {}) {
+            @Override
+            ChunkFile createFile() throws IOException {
+                return new ChunkFile(fileOnDisk(isDiskFull));
+            }
+        };
+        List<String> appended = new ArrayList<>();
+        var appending = new FutureTask<>(() -> {
+            var partition = new TopicPartition("out", 0);
+            for (long index = 0; index < 500; index++) {
+                byte[] value = new byte[1_000];
+                Arrays.fill(value, (byte) index);
+                buffer.append(partition, index, null, value, new Header[0]);
+                appended.add(Arrays.deepToString(new Object[] {partition, index, null, value, new Header[0]}));
+            }
+            buffer.seal();
+            return buffer;
+        });
+        try (var _ = WaitingWrite.permit(directory, isRunning::get)) {
+            Thread.ofPlatform().start(appending);
+            await().until(() -> appending.isDone() || WaitingWrite.isAnyWaiting(directory.resolve(TASK.toString())));
+            assertThat(appending).isNotDone();
+
+            if (spaceIsFreed) {
+                isDiskFull.set(false);
+                assertThat(written(appending.get())).isEqualTo(appended);
+            } else {
+                isRunning.set(false);
+                assertThatThrownBy(appending::get).hasMessageContaining("No space left");
+            }
+        } finally {
+            buffer.release();
+        }
+    }
+
+    /** While the disk is full, a write fails after it has written some bytes. */
+    private SeekableByteChannel fileOnDisk(AtomicBoolean isDiskFull) throws IOException {
+        SeekableByteChannel file = Files.newByteChannel(directory.resolve("chunks"), CREATE, READ, WRITE);
+        return Reflection.newProxy(SeekableByteChannel.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("write") && isDiskFull.get()) {
+                file.write(((ByteBuffer) arguments[0]).limit(100));
+                throw new IOException("No space left on device");
+            }
+            Object result = method.invoke(file, arguments);
+            return file.equals(result) ? proxy : result;
+        });
     }
 
     @Test
@@ -112,7 +181,7 @@ class RecordBufferTest {
     }
 
     private static RecordBuffer filled(BufferBudget budget, int records) {
-        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
+        var buffer = new RecordBuffer(TASK, budget, partition -> (timestamp, key, value, headers) -> {});
         for (int index = 0; index < records; index++) {
             buffer.append(new TopicPartition("out", 0), index, null, new byte[10], new Header[0]);
         }
