@@ -11,6 +11,8 @@ import java.util.OptionalLong;
 public enum HeapShare {
     CACHED_STATE(4),
     UNCOMMITTED_STATE(10, 64),
+    /** The uncommitted state of all tasks, beyond which a step that no commit can interrupt continues on disk. */
+    UNSPILLED_STATE(8, 512),
     /** What a task writes to its stores between two checks of its uncommitted state, and so may exceed its share by. */
     UNCHECKED_WRITES(1024, 1),
     /** The changes of one task that wait for the disk. They are copied while they are written. */

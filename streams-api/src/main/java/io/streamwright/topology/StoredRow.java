@@ -28,6 +28,12 @@ public interface StoredRow<K, V> {
     /** Returns the serialized value without its timestamp and headers; null if there is none. */
     byte @Nullable [] serializedValue();
 
+    /** Returns about the size of the serialized value. */
+    default int sizeBytes() {
+        byte[] value = serializedValue();
+        return value == null ? 0 : value.length;
+    }
+
     /** Returns the timestamp of a row that exists. */
     default long timestamp() {
         return Objects.requireNonNull(read()).timestamp();

@@ -12,15 +12,19 @@ import java.util.List;
  * <p>Confined to the task's thread.
  */
 public final class UndoLog {
-    /** The steps retain the values that a unit has overwritten. */
     private static final int MAX_STEPS = 4_096;
 
+    /** The steps retain the values that a unit has overwritten. */
+    private static final long MAX_RETAINED_BYTES = 4 << 20;
+
     private final List<Runnable> steps = new ArrayList<>();
+    private long retainedBytes;
     private boolean isRecording;
 
     /** Starts to record a unit. */
     public void start() {
         steps.clear();
+        retainedBytes = 0;
         isRecording = true;
     }
 
@@ -34,6 +38,16 @@ public final class UndoLog {
             giveUp();
         } else if (isRecording) {
             steps.add(step);
+        }
+    }
+
+    /** Like {@link #add(Runnable)}, for a step that keeps a copy of a row. */
+    public void add(Runnable step, long sizeBytes) {
+        retainedBytes += sizeBytes;
+        if (retainedBytes > MAX_RETAINED_BYTES) {
+            giveUp();
+        } else {
+            add(step);
         }
     }
 

@@ -26,7 +26,7 @@ public interface UpdateCache<K, V> {
 
     /**
      * Passes on the waiting updates in the order of their last writes. Each stops waiting before the action gets it. An update that the
-     * action adds waits for the next call, unless it is merged into one that is still to come.
+     * action adds waits for the next call, unless it is merged into one that is still to come and has not spilled to disk.
      */
     void drain(Consumer<HeldUpdate<K, V>> action);
 }

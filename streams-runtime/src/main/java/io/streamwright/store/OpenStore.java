@@ -68,12 +68,12 @@ record OpenStore(
         if (changes.isEmpty()) {
             return;
         }
-        changes.freeze();
+        bytes.freeze();
         if (layout.hasOwnChangelog()) {
             TopicPartition changelog = layout.changelog().orElseThrow();
             ValueLayout values = layout.valueLayout();
-            Function<Overlay.Write, Header[]> headers = keys.headers(bytes, values);
-            Predicate<Overlay.Write> needless = keys.needless(bytes, values);
+            Function<StoreWrite, Header[]> headers = keys.headers(bytes, values);
+            Predicate<StoreWrite> needless = keys.needless(bytes, values);
             changes.forEachWrite(write -> {
                 byte[] key = needless.test(write) ? null : keys.changelogKey(write);
                 if (key != null) {
@@ -112,8 +112,8 @@ record OpenStore(
         long position = changelog == null ? StoreUpdate.NO_POSITION : position();
         Long reached = changelog == null ? null : nextOffsets.get(changelog);
         if (reached == null && layout.hasOwnChangelog() && isLogged(changes)) {
-            throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " has "
-                    + changes.size() + " changed keys, but the commit wrote nothing to its changelog "
+            throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " has"
+                    + " changed keys, but the commit wrote nothing to its changelog "
                     + changelog + "; the store stays at offset " + position
                     + ", restart the task to restore it");
         }
@@ -130,8 +130,10 @@ record OpenStore(
         Checkpoint checkpoint =
                 renews ? checkpoints.renewed(upToDateAtMs.getAsLong(), endOffset) : checkpoints.carried();
         Optional<KeyRange> expired = keys.expiredRange(bytes);
-        StoreUpdate.Changes live = expired.map(changes::outside).orElse(changes);
-        return bytes.committing(new StoreUpdate(name(), next, expired, live, checkpoint));
+        StoreUpdate.Changes live = changes.changesOutside(expired.stream().toList());
+        return bytes.committing(new StoreUpdate(name(), next, expired, live, checkpoint)).stream()
+                .map(storage::prepare)
+                .toList();
     }
 
     /**

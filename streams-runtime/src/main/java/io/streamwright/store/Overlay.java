@@ -2,6 +2,7 @@ package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.PackedWrites.Change;
+import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.KeyWindows;
@@ -9,6 +10,8 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.memory.EntryArena;
 import io.streamwright.store.memory.HashSlots;
 import io.streamwright.store.memory.ScanIndex;
+import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.view.CommitInFlight;
 import io.streamwright.topology.UndoLog;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,23 +34,35 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Rule: no iterator and no query reads bytes that are overwritten or recycled.</b> Open iterators copy their values beforehand. Queries
  * run on other threads, so chunks that they have seen are left to the collector.
  *
- * <p>Confined to the task's thread, except for {@link SealedWrites}.
+ * <p>When the {@link io.streamwright.store.spill.SpillBudget} says so, all writes so far move to disk, where later ones on the heap hide
+ * them. A frozen overlay is wholly on the heap or wholly on disk.
+ *
+ * <p>Confined to the task's thread, except for {@link SealedWrites} and {@link SpilledWrites}.
  */
-public final class Overlay implements StoreUpdate.Changes {
+public final class Overlay {
     /** The heap that a write takes beside its key and value: here, and as a table's cached update. */
     private static final int BYTES_PER_WRITE = 160;
 
-    private final PackedWrites writes;
-    private final EntryArena arena;
-    private final HashSlots slots;
-
-    /** It lacks the deletions that were {@linkplain #hideDeletion hidden}. */
-    private final ScanIndex scans;
-
     private final Runnable copyOpenSlices;
+    private final SpillArea spills;
+    private final SpillArea.Account account;
+    private final UndoLog undo;
 
     /** The headers that no value holds: those of deletions, and of a versioned store's writes. */
     private final Map<Integer, Header[]> headersById = new HashMap<>();
+
+    private PackedWrites writes;
+    private EntryArena arena;
+    private HashSlots slots;
+
+    /** It lacks the deletions that were {@linkplain #hideDeletion hidden}. */
+    private ScanIndex scans;
+
+    /** The older writes; null while all are on the heap. */
+    private @Nullable SpilledWrites spilled;
+
+    private long spilledBytes;
+    private byte @Nullable [] latestSpilledKey;
 
     private int lastSerial;
     private int hidden;
@@ -64,12 +79,19 @@ public final class Overlay implements StoreUpdate.Changes {
      *
      * @param copyOpenSlices makes the open iterators copy the values of their slices
      */
-    Overlay(Runnable copyOpenSlices) {
-        this(copyOpenSlices, 0, 0);
+    Overlay(Runnable copyOpenSlices, SpillArea spills, UndoLog undo) {
+        this(copyOpenSlices, spills, undo, 0, 0);
     }
 
-    private Overlay(Runnable copyOpenSlices, int expectedKeys, long expectedBytes) {
+    private Overlay(Runnable copyOpenSlices, SpillArea spills, UndoLog undo, int expectedKeys, long expectedBytes) {
         this.copyOpenSlices = copyOpenSlices;
+        this.spills = spills;
+        this.account = spills.newAccount();
+        this.undo = undo;
+        allocate(expectedKeys, expectedBytes);
+    }
+
+    private void allocate(int expectedKeys, long expectedBytes) {
         writes = new PackedWrites(expectedBytes);
         arena = writes.arena;
         slots = new HashSlots(expectedKeys);
@@ -78,18 +100,21 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Returns an empty overlay that expects as many writes. */
     Overlay next() {
-        return new Overlay(copyOpenSlices, size(), writes.bytes());
+        return new Overlay(copyOpenSlices, spills, undo, slots.size(), writes.bytes());
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
     @Nullable
     Change find(Bytes key) {
         int id = idOf(key.get());
-        return id == EntryArena.NONE ? null : writes.change(id, key);
+        if (id != EntryArena.NONE) {
+            return writes.change(id, key);
+        }
+        return spilled == null ? null : spilled.find(key);
     }
 
     private int idOf(byte[] key) {
-        return isEmpty() ? EntryArena.NONE : slots.get(slots.slotOf(arena, key, KeyBytes.hash(key)));
+        return slots.size() == 0 ? EntryArena.NONE : slots.get(slots.slotOf(arena, key, KeyBytes.hash(key)));
     }
 
     /**
@@ -109,11 +134,32 @@ public final class Overlay implements StoreUpdate.Changes {
         return others;
     }
 
+    /** Moves the writes to disk if the heap has no room for another. A failure changes nothing that can be read. */
+    void makeRoom() {
+        if (account.mustSpill(heapBytes(), spilled != null)) {
+            spill();
+        }
+    }
+
+    private void spill() {
+        undo.giveUp(); // its steps have addresses on the heap
+        if (spilled == null) {
+            spilled = new SpilledWrites(spills.newEntries());
+        }
+        spilled.add(this::forEachWriteOnHeap);
+        latestSpilledKey = latestKey();
+        spilledBytes += heapBytes();
+        freeHeap();
+        allocate(0, writes.bytes());
+        headersById.clear();
+        lastSerial = 0;
+    }
+
     /**
      * Buffers a write as the transaction's most recent one, replacing any earlier write of the key.
      *
      * @param value null for a deletion
-     * @param headersOfDeletion see {@link Write}
+     * @param headersOfDeletion see {@link StoreWrite}
      */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
@@ -159,13 +205,14 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     /** Lets a recording log undo the {@link #put} of a key that follows, and its {@link #hideDeletion}. */
-    void prepareUndo(Bytes key, UndoLog undo) {
+    void prepareUndo(Bytes key) {
         int id = idOf(key.get());
         if (id == EntryArena.NONE) {
             byte[] added = key.get().clone();
             undo.add(() -> forget(added));
         } else {
-            undo.add(undoOfOverwriting(id));
+            byte[] value = writes.value(id);
+            undo.add(undoOfOverwriting(id, value), value == null ? 0 : value.length);
         }
     }
 
@@ -179,8 +226,7 @@ public final class Overlay implements StoreUpdate.Changes {
         slots.remove(slot);
     }
 
-    private Runnable undoOfOverwriting(int id) {
-        byte[] value = writes.value(id);
+    private Runnable undoOfOverwriting(int id, byte @Nullable [] value) {
         long timestamp = writes.timestamp(id);
         int serial = writes.serial(id);
         Header[] headers = headersOf(id);
@@ -206,9 +252,9 @@ public final class Overlay implements StoreUpdate.Changes {
         }
     }
 
-    /** Returns whether range scans have begun, and visit a write of this key. */
+    /** Returns whether range scans have begun, and visit a write of this key. False after a spill, whose writes a deletion must hide. */
     boolean scansVisit(Bytes key) {
-        int id = scans.isUsed() ? idOf(key.get()) : EntryArena.NONE;
+        int id = scans.isUsed() && spilled == null ? idOf(key.get()) : EntryArena.NONE;
         return id != EntryArena.NONE && !writes.isHidden(id);
     }
 
@@ -226,6 +272,9 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Marks the writes as sent to the changelog. The store then rejects further writes, which would not be logged. */
     void freeze() {
+        if (spilled != null && slots.size() > 0) {
+            spill();
+        }
         frozen = true;
     }
 
@@ -234,25 +283,39 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     boolean isEmpty() {
-        return size() == 0;
+        return slots.size() == 0 && spilledBytes == 0;
     }
 
-    int size() {
-        return slots.size();
+    boolean hasSpilled() {
+        return spilled != null;
     }
 
-    /** Returns the estimated heap usage. */
+    /** Returns the estimated size on the heap and on disk. */
     long bytes() {
-        return writes.bytes() + (long) size() * BYTES_PER_WRITE;
+        return heapBytes() + spilledBytes;
+    }
+
+    private long heapBytes() {
+        return writes.bytes() + (long) slots.size() * BYTES_PER_WRITE;
     }
 
     /** Returns the key of the latest write; null if there is none. */
     byte @Nullable [] latestKey() {
-        return isEmpty() ? null : arena.key((int) serialsAndIds().max().orElseThrow());
+        return slots.size() == 0
+                ? latestSpilledKey
+                : arena.key((int) serialsAndIds().max().orElseThrow());
     }
 
-    /** Visits the last write of each key, oldest first. */
-    void forEachWrite(Consumer<? super Write> action) {
+    /** Visits the last write of each key, oldest first. The overlay must be frozen. */
+    void forEachWrite(Consumer<? super StoreWrite> action) {
+        if (spilled == null) {
+            forEachWriteOnHeap(action);
+        } else {
+            spilled.forEachInOrder(action);
+        }
+    }
+
+    private void forEachWriteOnHeap(Consumer<? super StoreWrite> action) {
         long[] ordered = serialsAndIds().toArray();
         Arrays.sort(ordered);
         for (long serialAndId : ordered) {
@@ -261,12 +324,17 @@ public final class Overlay implements StoreUpdate.Changes {
     }
 
     /** Like {@link #forEachWrite}, in any order. */
-    void forEachWriteUnsorted(Consumer<? super Write> action) {
-        arena.forEach(id -> action.accept(write(id)));
+    void forEachWriteUnsorted(Consumer<? super StoreWrite> action) {
+        if (spilled == null) {
+            arena.forEach(id -> action.accept(write(id)));
+        } else {
+            spilled.forEachByKey(action);
+        }
     }
 
-    boolean anyWrite(Predicate<? super Write> matches) {
-        return ids().anyMatch(id -> matches.test(write(id)));
+    /** Tests the writes of a frozen overlay. */
+    boolean anyWrite(Predicate<? super StoreWrite> matches) {
+        return spilled == null ? ids().anyMatch(id -> matches.test(write(id))) : spilled.anyWrite(matches);
     }
 
     private LongStream serialsAndIds() {
@@ -279,23 +347,25 @@ public final class Overlay implements StoreUpdate.Changes {
         return ids.build();
     }
 
-    private Write write(int id) {
-        return new Write(arena.key(id), writes.value(id), writes.timestamp(id), headersOf(id), writes.isHidden(id));
+    private StoreWrite write(int id) {
+        return new StoreWrite(
+                arena.key(id), writes.value(id), writes.timestamp(id), headersOf(id), writes.isHidden(id));
     }
 
-    /** Visits the last write of each key, in the order of their first ones. */
+    /** Visits the last write of each key, in any order. */
     void forEachChange(Consumer<Change> action) {
         arena.forEach(id -> action.accept(change(id)));
+        if (spilled != null) {
+            spilled.forEachChange(older -> {
+                if (idOf(older.key().get()) == EntryArena.NONE) {
+                    action.accept(older);
+                }
+            });
+        }
     }
 
     private Change change(int id) {
         return writes.change(id, Bytes.wrap(arena.key(id)));
-    }
-
-    /** Passes on the writes that change the store. */
-    @Override
-    public void forEach(StoreUpdate.Receiver receiver) {
-        forEachOutside(List.of(), receiver);
     }
 
     private void forEachOutside(List<KeyRange> ranges, StoreUpdate.Receiver receiver) {
@@ -306,17 +376,15 @@ public final class Overlay implements StoreUpdate.Changes {
         });
     }
 
-    @Override
-    public boolean isComputed() {
-        return false;
-    }
-
-    /** Returns the changes without those in a range. */
-    StoreUpdate.Changes outside(KeyRange range) {
+    /** Returns the writes of a frozen overlay that change the store, without those in some ranges. */
+    StoreUpdate.Changes changesOutside(List<KeyRange> ranges) {
+        if (spilled != null) {
+            return spilled.changes(key -> ranges.stream().noneMatch(range -> range.contains(key)));
+        }
         return new StoreUpdate.Changes() {
             @Override
             public void forEach(StoreUpdate.Receiver receiver) {
-                forEachOutside(List.of(range), receiver);
+                forEachOutside(ranges, receiver);
             }
 
             @Override
@@ -330,7 +398,8 @@ public final class Overlay implements StoreUpdate.Changes {
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
         List<Change> first = slice(range, null, forward, 1);
-        return first.isEmpty() ? null : first.get(0);
+        Change older = spilled == null || range.isEmpty() ? null : spilled.nearest(range, forward);
+        return Change.nearer(first.isEmpty() ? null : first.getFirst(), older, forward);
     }
 
     /** Returns the lowest key in the range that the transaction has written or deleted; empty if there is none. */
@@ -338,7 +407,12 @@ public final class Overlay implements StoreUpdate.Changes {
         return Optional.ofNullable(nearest(range, true)).map(Change::key);
     }
 
-    /** Returns the writes in a range, in iteration order, for an iterator of the store. Linear in their number. */
+    /** Applies the writes on disk to older entries of a range. Closing the result closes those. */
+    BytesIterator spilledOver(BytesIterator older, KeyRange range, boolean forward) {
+        return spilled == null || range.isEmpty() ? older : spilled.over(older, range, forward);
+    }
+
+    /** Returns the writes on the heap in a range, in iteration order, for an iterator of the store. Linear in their number. */
     List<Change> slice(KeyRange range, boolean forward) {
         return slice(range, null, forward);
     }
@@ -352,10 +426,15 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private List<Change> slice(KeyRange range, @Nullable KeyWindows windows, boolean forward, int maxChanges) {
         List<Change> changes = new ArrayList<>();
-        if (!isEmpty()) {
+        if (slots.size() > 0) {
             scans.scan(range, windows, forward, id -> changes.add(change(id)) && changes.size() < maxChanges);
         }
         return changes;
+    }
+
+    /** Returns the writes on disk; empty if all are on the heap. */
+    Optional<CommitInFlight.Writes> spilled() {
+        return Optional.ofNullable(spilled);
     }
 
     /** Lets a query read the frozen writes for as long as it likes. Must happen before {@link #recycle}. */
@@ -365,6 +444,22 @@ public final class Overlay implements StoreUpdate.Changes {
 
     /** Gives the memory to later transactions. Only {@link #bytes} may be called afterwards. */
     void recycle() {
+        freeHeap();
+        discard();
+    }
+
+    /** Like {@link #recycle}, but leaves the heap to the collector. */
+    void discard() {
+        account.clear();
+        SpilledWrites onDisk = spilled;
+        if (onDisk != null) {
+            spilled = null;
+            onDisk.release();
+        }
+    }
+
+    private void freeHeap() {
+        account.clear();
         scans.forget();
         if (!isQueried) {
             endSlices();
@@ -372,15 +467,4 @@ public final class Overlay implements StoreUpdate.Changes {
             arena.recycle();
         }
     }
-
-    /**
-     * A copy of a transaction's last write of one key.
-     *
-     * @param value null if the key was deleted
-     * @param timestamp that of the record whose processing caused the write
-     * @param headersOfDeletion the headers for the changelog tombstone. A versioned store has them for all of its records
-     * @param undoesInsert whether it is known to delete a key that only this transaction had written
-     */
-    public record Write(
-            byte[] key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion, boolean undoesInsert) {}
 }

@@ -2,6 +2,9 @@ package io.streamwright.store;
 
 import io.streamwright.store.memory.EntryArena;
 import io.streamwright.store.memory.HashSlots;
+import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.spill.SpilledEntries;
+import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.UndoLog;
@@ -10,10 +13,14 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A table's record cache. Its updates outlive several garbage collections, so they are packed into pooled chunks, as an {@link Overlay} is.
+ *
+ * <p>They also move to disk as its writes do, because a flush would start updates in the middle of another. An update on the heap then hides
+ * the spilled one of its row, whose old row it has taken over.
  *
  * <p>Confined to the task's thread.
  */
@@ -21,18 +28,82 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     /** The serial of an update that the running {@link #drain} has passed on. Others have their place among all writes. */
     private static final int DRAINED = 0;
 
+    /** The heap that an update takes beside its id and rows. */
+    private static final int BYTES_PER_UPDATE = 96;
+
+    private final CurrentRecord current;
     private final UndoLog undo;
+    private final SpillArea spills;
+    private final SpillArea.Account account;
+
     private UpdatePacker<K, V> updates = new UpdatePacker<>(0);
     private HashSlots slots = new HashSlots(0);
     private int waiting;
     private int lastSerial;
 
-    public PackedUpdates(UndoLog undo) {
-        this.undo = undo;
+    /** The older updates; null while all are on the heap. */
+    private @Nullable SpilledEntries spilled;
+
+    private long spilledBytes;
+
+    /** The serial up to which the spilled updates were passed on. */
+    private long drainedSerial;
+
+    /** Whether a visit holds addresses on the heap. */
+    private boolean isPinned;
+
+    PackedUpdates(CurrentRecord current, SpillArea spills) {
+        this.current = current;
+        this.undo = current.undoLog();
+        this.spills = spills;
+        this.account = spills.newAccount();
     }
 
     @Override
     public boolean merge(HeldUpdate<K, V> update) {
+        long spillable = updates.packedBytes() + (long) slots.size() * BYTES_PER_UPDATE;
+        if (!isPinned && account.mustSpill(spillable, spilled != null)) {
+            spill();
+        }
+        HeldUpdate<K, V> older =
+                spilled == null || isWaiting(slots.get(slotOf(update.after()))) ? null : findSpilled(update.after());
+        long bytesBefore = updates.bytes();
+        boolean isNew = mergeOnHeap(older == null ? update : update.withRows(older.before(), update.after()));
+        current.noteCached(Math.max(0, updates.bytes() - bytesBefore));
+        return isNew && older == null;
+    }
+
+    private SpilledEntries spill() {
+        undo.giveUp(); // its steps have addresses on the heap
+        if (spilled == null) {
+            spilled = spills.newEntries();
+        }
+        spilled.add(writer -> {
+            for (long serialAndEntry : inOrder()) {
+                updates.spill((int) serialAndEntry, writer);
+            }
+        });
+        spilledBytes += updates.packedBytes();
+        updates.clear();
+        clearSlots();
+        return spilled;
+    }
+
+    private void clearSlots() {
+        int size = slots.size();
+        slots.recycle();
+        slots = new HashSlots(size);
+        waiting = 0;
+        lastSerial = 0;
+        account.clear();
+    }
+
+    private @Nullable HeldUpdate<K, V> findSpilled(StoredRow<K, V> row) {
+        SpilledEntries.Entry entry = spilled == null ? null : spilled.get(Bytes.wrap(row.id()));
+        return entry == null || entry.serial() <= drainedSerial ? null : updates.get(entry);
+    }
+
+    private boolean mergeOnHeap(HeldUpdate<K, V> update) {
         byte[] id = update.after().id();
         int hash = update.after().idHash();
         int slot = slots.slotOf(updates.arena, id, hash);
@@ -62,10 +133,12 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
         } else if (isWaiting(entry)) {
             HeldUpdate<K, V> earlier = updates.get(entry);
             int serial = updates.serial(entry);
-            undo.add(() -> {
-                updates.set(entry, earlier, true);
-                updates.setSerial(entry, serial);
-            });
+            undo.add(
+                    () -> {
+                        updates.set(entry, earlier, true);
+                        updates.setSerial(entry, serial);
+                    },
+                    UpdatePacker.sizeOf(earlier));
         } else {
             undo.giveUp(); // it is written during its own emission
         }
@@ -85,7 +158,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     @Override
     public @Nullable HeldUpdate<K, V> find(StoredRow<K, V> row) {
         int entry = waiting == 0 ? EntryArena.NONE : slots.get(slotOf(row));
-        return isWaiting(entry) ? updates.get(entry) : null;
+        return isWaiting(entry) ? updates.get(entry) : findSpilled(row);
     }
 
     /** Pulls the updates for some hundred {@linkplain StoredRow#idHash hashes} into the CPU cache. */
@@ -95,6 +168,15 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     @Override
     public void replaceRows(UnaryOperator<StoredRow<K, V>> replace) {
+        if (spilled != null) {
+            spill().forEachInOrder(entry -> {
+                if (entry.serial() > drainedSerial) {
+                    HeldUpdate<K, V> update = updates.get(entry);
+                    merge(update.withRows(update.before(), replace.apply(update.after())));
+                }
+            });
+            return;
+        }
         for (long serialAndEntry : inOrder()) {
             HeldUpdate<K, V> update = updates.get((int) serialAndEntry);
             updates.set((int) serialAndEntry, update.withRows(update.before(), replace.apply(update.after())), true);
@@ -103,9 +185,33 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     @Override
     public void drain(Consumer<HeldUpdate<K, V>> action) {
-        if (lastSerial == 0) { // updates that were undone do not wait, but still take memory
-            return;
+        if (spilled != null) {
+            drainSpilled(action);
+        } else if (lastSerial > 0) { // updates that were undone do not wait, but still take memory
+            drainHeap(action);
         }
+    }
+
+    private void drainSpilled(Consumer<HeldUpdate<K, V>> action) {
+        SpilledEntries entries = spill();
+        long endSerial = entries.lastSerial();
+        entries.forEachInOrder(entry -> {
+            if (entry.serial() > drainedSerial) {
+                drainedSerial = entry.serial();
+                HeldUpdate<K, V> update = updates.get(entry);
+                if (!isWaiting(slots.get(slotOf(update.after())))) {
+                    action.accept(update);
+                }
+            }
+        });
+        if (entries.lastSerial() == endSerial) {
+            dropSpilled();
+            dropDrained();
+        }
+    }
+
+    private void drainHeap(Consumer<HeldUpdate<K, V>> action) {
+        isPinned = true;
         try {
             for (long serialAndEntry : inOrder()) {
                 // First: a join that receives the update must look up the new row.
@@ -114,6 +220,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
                 action.accept(updates.get((int) serialAndEntry));
             }
         } finally {
+            isPinned = false;
             dropDrained();
         }
     }
@@ -137,15 +244,32 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
         undo.giveUp(); // its steps have addresses in the old arena
         long[] rest = inOrder();
         UpdatePacker<K, V> old = updates;
-        int size = slots.size();
-        slots.recycle();
-        slots = new HashSlots(size);
-        updates = new UpdatePacker<>(old.bytes());
-        waiting = 0;
-        lastSerial = 0;
+        clearSlots();
+        updates = new UpdatePacker<>(old.packedBytes());
         for (long serialAndEntry : rest) {
-            merge(old.get((int) serialAndEntry));
+            mergeOnHeap(old.get((int) serialAndEntry));
         }
         old.arena.recycle();
+    }
+
+    /** Returns the estimated size of the rows, on the heap and on disk. Their store counts the rest with its write. */
+    long bytes() {
+        return updates.bytes() + spilledBytes;
+    }
+
+    /** Frees a cache that is not used again. */
+    void discard() {
+        account.clear();
+        dropSpilled();
+    }
+
+    private void dropSpilled() {
+        SpilledEntries onDisk = spilled;
+        spilled = null;
+        spilledBytes = 0;
+        drainedSerial = 0;
+        if (onDisk != null) {
+            onDisk.close();
+        }
     }
 }

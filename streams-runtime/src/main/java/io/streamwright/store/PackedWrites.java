@@ -154,6 +154,20 @@ final class PackedWrites {
             this(key, value, 0, value.length);
         }
 
+        /** Returns by how much this changes the number of entries, given the key's earlier value. */
+        int addedEntries(byte @Nullable [] before) {
+            return (bytes == null ? 0 : 1) - (before == null ? 0 : 1);
+        }
+
+        /** Returns the change that comes first in iteration order, or the newer one if the keys are equal. */
+        static @Nullable Change nearer(@Nullable Change newer, @Nullable Change older, boolean forward) {
+            if (newer == null || older == null) {
+                return newer == null ? older : newer;
+            }
+            int order = newer.key().compareTo(older.key());
+            return order == 0 || (order < 0) == forward ? newer : older;
+        }
+
         /** Returns the same change, with an array of its own. */
         Change copy() {
             return new Change(key, value(), 0, length);

@@ -65,6 +65,11 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
+    public int sizeBytes() {
+        return stored == null ? 0 : stored.length;
+    }
+
+    @Override
     public long timestamp() {
         return serdes.layout().timestamp(stored, -1);
     }
@@ -124,6 +129,11 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         @Override
         public byte @Nullable [] serializedValue() {
             return row.serializedValue();
+        }
+
+        @Override
+        public int sizeBytes() {
+            return row.sizeBytes();
         }
 
         @Override

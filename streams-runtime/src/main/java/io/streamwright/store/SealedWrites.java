@@ -14,7 +14,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a sealed overlay to queries. They get copies of its arrays.
+ * Shows a sealed overlay on the heap to queries. They get copies of its arrays.
  *
  * <p>Thread-safe: nothing writes to the overlay any more. Its own index of keys belongs to the task's thread, so the first scan sorts another.
  */
@@ -83,9 +83,8 @@ final class SealedWrites implements CommitInFlight.Writes {
 
         @Override
         public long approximateEntries() {
-            long added = sorted.get().entrySet().stream()
-                    .mapToLong(write ->
-                            (write.getValue().bytes() == null ? 0 : 1) - (before.get(write.getKey()) == null ? 0 : 1))
+            long added = sorted.get().values().stream()
+                    .mapToLong(write -> write.addedEntries(before.get(write.key())))
                     .sum();
             return Math.max(0, before.approximateEntries() + added);
         }

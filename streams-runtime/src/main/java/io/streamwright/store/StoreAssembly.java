@@ -34,6 +34,7 @@ import io.streamwright.store.memory.StateMemory;
 import io.streamwright.store.memory.TieredStorage;
 import io.streamwright.store.records.RecordKeys;
 import io.streamwright.store.records.WaitingRecords;
+import io.streamwright.store.spill.SpillArea;
 import io.streamwright.store.versioned.SuppliedVersions;
 import io.streamwright.store.versioned.VersionedKeys;
 import io.streamwright.store.versioned.VersionedStore;
@@ -71,11 +72,14 @@ final class StoreAssembly {
     private final Owner owner;
     private final List<CommittedStorage> storages;
     private final TaskView view;
+    private final SpillArea spills;
 
     private @Nullable CommittedStorage persistent;
     private @Nullable CommittedStorage inMemory;
 
-    private StoreAssembly(TaskStoresOptions options, Owner owner, List<CommittedStorage> storages, TaskView view) {
+    private StoreAssembly(
+            TaskStoresOptions options, Owner owner, List<CommittedStorage> storages, TaskView view, SpillArea spills) {
+        this.spills = spills;
         this.view = view;
         this.options = options;
         this.owner = owner;
@@ -97,8 +101,9 @@ final class StoreAssembly {
             List<CommittedStorage> storages,
             Map<String, OpenStore> stores,
             Map<String, CustomStore> customs,
-            TaskView view) {
-        StoreAssembly assembly = new StoreAssembly(options, owner, storages, view);
+            TaskView view,
+            SpillArea spills) {
+        StoreAssembly assembly = new StoreAssembly(options, owner, storages, view, spills);
         if (options.stores().stream().anyMatch(TaskStore::isUserDefined)) {
             // The database locks the task directory. Opening such a store clears it, so its last owner must be gone.
             assembly.persistent();
@@ -249,7 +254,7 @@ final class StoreAssembly {
 
     private TransactionalStore bytes(String name, CommittedStorage storage) {
         CommittedStore committed = storage.store(name);
-        return new TransactionalStore(name, owner, committed, options.current(), view::consumed);
+        return new TransactionalStore(name, owner, committed, options.current(), spills, view::consumed);
     }
 
     private TransactionalStore rows(KeyValueStoreSpec<?, ?> spec, ValueLayout values, CommittedStorage storage) {
@@ -260,13 +265,14 @@ final class StoreAssembly {
                     storage.store(spec.name()),
                     bounded.maxEntries(),
                     options.current(),
+                    spills,
                     view::consumed);
         }
         return spec.rowsByTime() ? timedRows(spec.name(), values, storage) : bytes(spec.name(), storage);
     }
 
     private TransactionalStore timedRows(String name, ValueLayout values, CommittedStorage storage) {
-        return TimedRows.open(name, values, owner, storage, options.current(), view::consumed);
+        return TimedRows.open(name, values, owner, storage, options.current(), spills, view::consumed);
     }
 
     /**
@@ -376,13 +382,15 @@ final class StoreAssembly {
     }
 
     private CommittedStorage database(Path directory, List<StoreLayout> layouts) {
-        return tiered(PersistentStorageProvider.installed()
+        CommittedStorage storage = tiered(PersistentStorageProvider.installed()
                 .open(
                         options.taskId(),
                         directory,
                         layouts,
                         options.flushLimits(),
                         options.context().appConfigs()));
+        spills.open();
+        return storage;
     }
 
     private CommittedStorage inMemory() {

@@ -25,7 +25,7 @@ public interface StoreKeys {
     String format();
 
     /** Returns the key of the changelog record for a write; null if the write is not logged. */
-    byte @Nullable [] changelogKey(Overlay.Write write);
+    byte @Nullable [] changelogKey(StoreWrite write);
 
     /**
      * Returns a function that gives the key of a present entry in a form that is the same in each copy of the store. It gives null for
@@ -36,22 +36,22 @@ public interface StoreKeys {
     }
 
     /** Returns the value of the changelog record for a write; null for a tombstone. */
-    default byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+    default byte @Nullable [] changelogValue(StoreWrite write, ValueLayout values) {
         byte[] stored = write.value();
         return stored == null ? null : values.value(stored);
     }
 
-    default long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+    default long changelogTimestamp(StoreWrite write, ValueLayout values) {
         return values.timestamp(write.value(), write.timestamp());
     }
 
     /** Returns which writes of the store's open transaction, which must be complete, no restore needs. Never all that have a changelog key. */
-    default Predicate<Overlay.Write> needless(TransactionalStore store, ValueLayout values) {
+    default Predicate<StoreWrite> needless(TransactionalStore store, ValueLayout values) {
         return write -> false;
     }
 
     /** Returns the changelog headers for each write of the store's open transaction, which must be complete. */
-    default Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
+    default Function<StoreWrite, Header[]> headers(TransactionalStore store, ValueLayout values) {
         return write -> values.headers(write.value(), write.headersOfDeletion());
     }
 
@@ -87,7 +87,7 @@ public interface StoreKeys {
         }
 
         @Override
-        public byte[] changelogKey(Overlay.Write write) {
+        public byte[] changelogKey(StoreWrite write) {
             return write.key();
         }
 

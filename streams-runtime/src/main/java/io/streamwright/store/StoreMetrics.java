@@ -43,8 +43,7 @@ final class StoreMetrics implements StoreSpec.Cases<MetricGroup> {
         StoreSpec<?> spec = store.typed().spec();
         MetricGroup state = spec.match(this);
         meter.publishStorage(state);
-        state.gauge(
-                "uncommitted-bytes", "The estimated heap size of uncommitted writes", store.bytes()::uncommittedBytes);
+        state.gauge("uncommitted-bytes", "The estimated size of uncommitted writes", store.bytes()::uncommittedBytes);
         store.storage().publishMetrics(store.name(), state);
         publishIterators(state);
         if (spec.location().equals(Optional.of(StoreLocation.PERSISTENT))) {

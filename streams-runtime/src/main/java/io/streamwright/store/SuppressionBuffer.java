@@ -357,7 +357,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     record Keys(String store) implements StoreKeys {
 
         @Override
-        public byte @Nullable [] changelogKey(Overlay.Write write) {
+        public byte @Nullable [] changelogKey(StoreWrite write) {
             return BufferFormat.key(write.key());
         }
 
@@ -367,7 +367,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
 
         @Override
-        public Function<Overlay.Write, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
+        public Function<StoreWrite, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
             byte[] latest = bytes.open().latestKey();
             long timeMs = BufferSummary.of(bytes.get(BufferSummary.KEY)).streamTimeMs();
             return write -> BufferFormat.headers(write.value(), Arrays.equals(write.key(), latest), timeMs);

@@ -21,6 +21,7 @@ import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.snapshot.Snapshots;
+import io.streamwright.store.spill.SpillArea;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.CommitInFlight;
 import io.streamwright.store.view.StoreBytes;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The stores of one task, which commit and roll back together.
  *
- * <p>A transaction's writes are buffered in memory until it commits. A store's committed content therefore always
+ * <p>A transaction's writes are buffered until it commits. A store's committed content therefore always
  * matches a committed changelog offset, and the cost of a rollback is independent of the state size.
  *
  * <p>For each transaction, write to the stores, then call {@link #writeChanges}, {@link #seal} to end its writes and,
@@ -77,6 +79,11 @@ public final class TaskStores implements AutoCloseable {
     private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final Map<String, StoreSnapshots> snapshots = new LinkedHashMap<>();
     private final TaskView view;
+    private final SpillArea spills;
+
+    // Concurrent: metrics read it.
+    private final List<PackedUpdates<?, ?>> caches = new CopyOnWriteArrayList<>();
+
     private final PeriodicFlush flushes;
     /** Whether a transaction has started to commit, and its writes have not been applied or rolled back yet. */
     private boolean sealed;
@@ -93,6 +100,7 @@ public final class TaskStores implements AutoCloseable {
         this.clock = options.clock();
         this.owner = owner;
         this.view = new TaskView(options.taskId());
+        this.spills = new SpillArea(options.taskId(), options.directory(), options.spillBudget());
         this.flushes = new PeriodicFlush(storages, clock);
     }
 
@@ -115,7 +123,8 @@ public final class TaskStores implements AutoCloseable {
     private static TaskStores open(TaskStoresOptions options, Owner owner) {
         TaskStores opened = new TaskStores(options, owner);
         try {
-            StoreAssembly.assemble(options, opened.owner, opened.storages, opened.stores, opened.customs, opened.view);
+            StoreAssembly.assemble(
+                    options, opened.owner, opened.storages, opened.stores, opened.customs, opened.view, opened.spills);
             opened.stores.values().forEach(store -> {
                 store.bytes().reportWritesTo(opened.view);
                 if (store.typed() instanceof SuppressionBuffer<?, ?> buffer) {
@@ -550,9 +559,25 @@ public final class TaskStores implements AutoCloseable {
         }
     }
 
-    /** Returns the estimated heap usage of uncommitted writes. */
+    /** Returns an empty record cache for a table. It serves until {@link #discardCaches}. */
+    public <K, V> PackedUpdates<K, V> newCache() {
+        var cache = new PackedUpdates<K, V>(options.current(), spills);
+        caches.add(cache);
+        return cache;
+    }
+
+    /** Frees the record caches, whose processors have closed. */
+    public void discardCaches() {
+        caches.forEach(PackedUpdates::discard);
+        caches.clear();
+    }
+
+    /** Returns the estimated size of uncommitted writes and cached updates. */
     public long uncommittedBytes() {
         long bytes = 0;
+        for (PackedUpdates<?, ?> cache : caches) {
+            bytes += cache.bytes();
+        }
         for (OpenStore store : stores.values()) {
             bytes += store.bytes().uncommittedBytes();
         }
@@ -595,11 +620,11 @@ public final class TaskStores implements AutoCloseable {
      * @param consumed the input offsets that it commits
      */
     public CommitInFlight committing(Map<TopicPartition, Long> consumed) {
-        Map<String, SealedWrites> writes = new HashMap<>();
+        Map<String, CommitInFlight.Writes> writes = new HashMap<>();
         stores.forEach((name, store) -> {
             Overlay overlay = store.bytes().committing();
             if (overlay != null && !overlay.isEmpty()) {
-                writes.put(name, new SealedWrites(overlay));
+                writes.put(name, overlay.spilled().orElseGet(() -> new SealedWrites(overlay)));
             }
         });
         var commit = new CommitInFlight(writes, Map.copyOf(consumed));
@@ -707,6 +732,7 @@ public final class TaskStores implements AutoCloseable {
         snapshots.values().forEach(store -> steps.add(store::close));
         customs.values().forEach(custom -> steps.add(custom::close));
         stores.values().forEach(store -> steps.add(() -> store.bytes().close(options.taskId())));
+        steps.add(this::discardCaches);
         // In reverse, so that the directory lock is released last.
         Lists.reverse(storages).forEach(storage -> steps.add(storage::close));
         LastSteps.take(steps);

@@ -4,6 +4,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.FlushLimits;
+import io.streamwright.store.spill.SpillBudget;
 import io.streamwright.store.view.CurrentRecord;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param memoryMaxBytes the process's budget for committed state on the heap; 0 writes this task's commits straight to
  *     disk
  * @param flushLimits when committed state is flushed to disk
+ * @param spillBudget when uncommitted writes continue on disk
  * @param clock the time source for checkpoints and flushes
  */
 public record TaskStoresOptions(
@@ -27,6 +29,7 @@ public record TaskStoresOptions(
         StateStoreContext context,
         long memoryMaxBytes,
         FlushLimits flushLimits,
+        SpillBudget spillBudget,
         Clock clock) {
 
     public TaskStoresOptions {
@@ -37,7 +40,7 @@ public record TaskStoresOptions(
         }
     }
 
-    /** Uses {@link FlushLimits#DEFAULT} and the system clock. */
+    /** Uses {@link FlushLimits#DEFAULT}, the process's budget and the system clock. */
     public TaskStoresOptions(
             TaskId taskId,
             Path directory,
@@ -45,6 +48,15 @@ public record TaskStoresOptions(
             CurrentRecord current,
             StateStoreContext context,
             long memoryMaxBytes) {
-        this(taskId, directory, stores, current, context, memoryMaxBytes, FlushLimits.DEFAULT, Clock.system());
+        this(
+                taskId,
+                directory,
+                stores,
+                current,
+                context,
+                memoryMaxBytes,
+                FlushLimits.DEFAULT,
+                SpillBudget.PROCESS,
+                Clock.system());
     }
 }

@@ -9,6 +9,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.RowTime;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
+import io.streamwright.store.spill.SpillArea;
 import io.streamwright.store.view.CurrentRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,13 +53,14 @@ final class TimedRows extends TransactionalStore {
             Owner owner,
             CommittedStorage storage,
             CurrentRecord current,
+            SpillArea spills,
             Supplier<Map<TopicPartition, Long>> consumed) {
-        super(name, owner, storage.store(name), current, consumed);
+        super(name, owner, storage.store(name), current, spills, consumed);
         this.name = name;
         this.values = values;
         this.index = RowTime.indexOf(name);
         this.storage = storage;
-        this.times = new TransactionalStore(index, owner, storage.store(index), current, consumed);
+        this.times = new TransactionalStore(index, owner, storage.store(index), current, spills, consumed);
     }
 
     /**
@@ -74,8 +76,9 @@ final class TimedRows extends TransactionalStore {
             Owner owner,
             CommittedStorage storage,
             CurrentRecord current,
+            SpillArea spills,
             Supplier<Map<TopicPartition, Long>> consumed) {
-        TimedRows rows = new TimedRows(name, values, owner, storage, current, consumed);
+        TimedRows rows = new TimedRows(name, values, owner, storage, current, spills, consumed);
         OptionalLong position = storage.position(name);
         boolean isLogged = position.isPresent() && position.getAsLong() != StoreUpdate.NO_POSITION;
         if (position.isPresent() && !(isLogged && position.equals(storage.position(rows.index)))) {
@@ -156,7 +159,7 @@ final class TimedRows extends TransactionalStore {
     @Override
     List<StoreUpdate> committing(StoreUpdate rows) {
         Overlay changes = times.committing();
-        StoreUpdate.Changes entries = changes == null ? receiver -> {} : changes;
+        StoreUpdate.Changes entries = changes == null ? receiver -> {} : changes.changesOutside(List.of());
         return List.of(rows, new StoreUpdate(index, rows.position(), entries));
     }
 
@@ -187,6 +190,12 @@ final class TimedRows extends TransactionalStore {
     @Override
     public long uncommittedBytes() {
         return super.uncommittedBytes() + times.uncommittedBytes();
+    }
+
+    @Override
+    void freeze() {
+        super.freeze();
+        times.freeze();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.streamwright.store.committed.CopiedEntries;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.spill.SpillArea;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -44,6 +46,7 @@ public class TransactionalStore implements StoreBytes {
 
     private final CurrentRecord current;
     private final UndoLog undo;
+    private final SpillArea spills;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
 
@@ -63,6 +66,7 @@ public class TransactionalStore implements StoreBytes {
     private byte @Nullable [] oftenValue;
     private long generation;
     private long lookups;
+    private boolean isRestoring;
     private boolean closed;
 
     /** Keeps data derived from a store consistent across rollbacks and restores. Called on the store's thread. */
@@ -74,7 +78,7 @@ public class TransactionalStore implements StoreBytes {
          */
         void rolledBack(Bytes key, byte @Nullable [] kept);
 
-        /** Called after a restore or reset has changed the committed entries. */
+        /** Called after a restore or reset has changed the committed entries, or after a rollback of too many writes to list. */
         void restored();
     }
 
@@ -83,6 +87,7 @@ public class TransactionalStore implements StoreBytes {
             Owner owner,
             CommittedStore committed,
             CurrentRecord current,
+            SpillArea spills,
             Supplier<Map<TopicPartition, Long>> consumed) {
         this.consumed = consumed;
         this.name = name;
@@ -92,7 +97,12 @@ public class TransactionalStore implements StoreBytes {
 
         this.current = current;
         this.undo = current.undoLog();
-        this.open = new Overlay(iterators::copyChanges);
+        this.spills = spills;
+        this.open = newOverlay();
+    }
+
+    private Overlay newOverlay() {
+        return new Overlay(iterators::copyChanges, spills, undo);
     }
 
     @Override
@@ -184,6 +194,9 @@ public class TransactionalStore implements StoreBytes {
                     "store " + name + " was written after its transaction's changes went to the "
                             + "changelog: the write would be lost on restore");
         }
+        if (!isRestoring) {
+            open.makeRoom();
+        }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         if (undo.isRecording()) {
             prepareUndo(key);
@@ -205,7 +218,7 @@ public class TransactionalStore implements StoreBytes {
         if (keepsDerivedData()) {
             undo.giveUp();
         } else {
-            open.prepareUndo(key, undo);
+            open.prepareUndo(key);
             undo.add(() -> oftenKey = null);
         }
     }
@@ -244,15 +257,23 @@ public class TransactionalStore implements StoreBytes {
     /** Like {@link #iterate}, but may leave out windows before a time, and all but the given ones of one key. */
     MergedIterator iterateSince(long fromMs, @Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
-        List<Change> changes = List.of();
-        if (!range.isEmpty()) {
-            List<Change> older = committing == null ? List.of() : committing.slice(range, windows, forward);
-            changes = MergedIterator.merge(older, open.slice(range, windows, forward), forward);
-        }
+        List<Change> older =
+                committing == null || range.isEmpty() ? List.of() : committing.slice(range, windows, forward);
+        List<Change> newer = range.isEmpty() ? List.of() : open.slice(range, windows, forward);
         BytesIterator base = windows == null
                 ? committed.iterateSince(fromMs, range, forward)
                 : committed.iterateWindows(windows, range, forward);
-        return track(changes, base, forward);
+        if (committing != null) {
+            base = committing.spilledOver(base, range, forward);
+        }
+        if (!open.hasSpilled()) {
+            return track(MergedIterator.merge(older, newer, forward), base, forward);
+        }
+        if (!older.isEmpty()) {
+            // Nothing tells an inner iterator when the memory of its changes is reused.
+            base = new MergedIterator(older.stream().map(Change::copy).toList(), base, forward, _ -> {});
+        }
+        return track(newer, open.spilledOver(base, range, forward), forward);
     }
 
     /**
@@ -261,7 +282,8 @@ public class TransactionalStore implements StoreBytes {
      */
     MergedIterator iterateOpen(@Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
-        return track(open.slice(range, windows, forward), CopiedEntries.none(), forward);
+        return track(
+                open.slice(range, windows, forward), open.spilledOver(CopiedEntries.none(), range, forward), forward);
     }
 
     /**
@@ -289,9 +311,9 @@ public class TransactionalStore implements StoreBytes {
         try (BytesIterator base = committed.iterate(range, forward)) {
             while (!rest.isEmpty()) {
                 Change older = committing == null ? null : committing.nearest(rest, forward);
-                Change nearest = nearer(open.nearest(rest, forward), older, forward);
+                Change nearest = Change.nearer(open.nearest(rest, forward), older, forward);
                 if (base.isValid()) {
-                    nearest = nearer(nearest, new Change(base.key(), base.value()), forward);
+                    nearest = Change.nearer(nearest, new Change(base.key(), base.value()), forward);
                 }
                 if (nearest == null) {
                     return null;
@@ -309,28 +331,26 @@ public class TransactionalStore implements StoreBytes {
         }
     }
 
-    /** Returns the change that comes first in iteration order, or the newer one if the keys are equal. */
-    private static @Nullable Change nearer(@Nullable Change newer, @Nullable Change older, boolean forward) {
-        if (newer == null || older == null) {
-            return newer == null ? older : newer;
-        }
-        int order = newer.key().compareTo(older.key());
-        return order == 0 || (order < 0) == forward ? newer : older;
-    }
-
     /** Returns the number of entries, which is exact only if the committed store's count is. */
     @Override
     public long approximateEntries() {
         check();
         lookups++;
-        long entries = committed.approximateEntries();
-        List<Change> older = committing == null ? List.of() : committing.slice(KeyRange.ALL, true);
-        for (Change change : MergedIterator.merge(older, open.slice(KeyRange.ALL, true), true)) {
-            boolean before = committedValue(change.key()) != null;
-            boolean now = change.bytes() != null;
-            entries += (now ? 1 : 0) - (before ? 1 : 0);
+        var entries = new AtomicLong(committed.approximateEntries());
+        forEachUncommitted(write -> entries.addAndGet(write.addedEntries(committedValue(write.key()))));
+        return Math.max(0, entries.get());
+    }
+
+    /** Visits the last uncommitted write of each key. */
+    private void forEachUncommitted(Consumer<Change> action) {
+        open.forEachChange(action);
+        if (committing != null) {
+            committing.forEachChange(write -> {
+                if (open.find(write.key()) == null) {
+                    action.accept(write);
+                }
+            });
         }
-        return Math.max(0, entries);
     }
 
     /** Returns a lower bound for the keys in the range, including deleted keys; empty if there are none. */
@@ -395,12 +415,22 @@ public class TransactionalStore implements StoreBytes {
         return meter;
     }
 
-    /** Removes and returns the open transaction's writes, so that a restore can apply them to committed state. */
-    public Overlay takeWrites() {
-        oftenKey = null;
-        Overlay written = open;
-        open = new Overlay(iterators::copyChanges);
-        return written;
+    /** Returns the writes of one batch of a restore, to be applied to committed state. No transaction may have written. */
+    public StoreUpdate.Changes writesOf(Runnable batch) {
+        isRestoring = true;
+        try {
+            batch.run();
+            return open.changesOutside(List.of());
+        } finally {
+            isRestoring = false;
+            oftenKey = null;
+            open = newOverlay();
+        }
+    }
+
+    /** Ends the open transaction's writes, before they go to the changelog. */
+    void freeze() {
+        open.freeze();
     }
 
     /**
@@ -443,20 +473,19 @@ public class TransactionalStore implements StoreBytes {
     void rollback() {
         Follower derived = follower;
         if (derived != null && !closed) {
-            Overlay older = committing;
-            Consumer<Change> rollBack = write -> derived.rolledBack(write.key(), committedValue(write.key()));
-            open.forEachChange(rollBack);
-            if (older != null) {
-                older.forEachChange(write -> {
-                    if (open.find(write.key()) == null) {
-                        rollBack.accept(write);
-                    }
-                });
+            if (open.hasSpilled() || (committing != null && committing.hasSpilled())) {
+                derived.restored();
+            } else {
+                forEachUncommitted(write -> derived.rolledBack(write.key(), committedValue(write.key())));
             }
+        }
+        open.discard();
+        if (committing != null) {
+            committing.discard();
         }
         generation++;
         oftenKey = null;
-        open = new Overlay(iterators::copyChanges);
+        open = newOverlay();
         committing = null;
     }
 
@@ -503,8 +532,9 @@ public class TransactionalStore implements StoreBytes {
                 CommittedStore committed,
                 int maxEntries,
                 CurrentRecord current,
+                SpillArea spills,
                 Supplier<Map<TopicPartition, Long>> consumed) {
-            super(name, owner, committed, current, consumed);
+            super(name, owner, committed, current, spills, consumed);
             this.recency = new Recency(maxEntries);
         }
 

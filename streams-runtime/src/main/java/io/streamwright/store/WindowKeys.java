@@ -60,7 +60,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public byte @Nullable [] changelogKey(Overlay.Write write) {
+    public byte @Nullable [] changelogKey(StoreWrite write) {
         if (isEmitted(write)) {
             return Emitted.changelogKey(layout.spec().form());
         }
@@ -80,7 +80,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+    public byte @Nullable [] changelogValue(StoreWrite write, ValueLayout values) {
         if (isEmitted(write)) {
             return layout.droppedMs(header()) > 0 ? new byte[0] : null;
         }
@@ -88,7 +88,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+    public long changelogTimestamp(StoreWrite write, ValueLayout values) {
         if (isEmitted(write)) {
             // The store's newest timestamp, because earlier releases derive their stream time from all records.
             return header().newestMs() >= 0 ? header().newestMs() : Math.max(0, write.timestamp());
@@ -102,14 +102,14 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
      * is newer than all live ones.
      */
     @Override
-    public Predicate<Overlay.Write> needless(TransactionalStore store, ValueLayout values) {
+    public Predicate<StoreWrite> needless(TransactionalStore store, ValueLayout values) {
         WindowHeader before = WindowHeader.of(store.valueBeforeOpen(WindowHeader.KEY));
         long earlierMs = (before == null ? layout.fresh() : before).observedMs();
         long droppedMs = layout.droppedMs(header());
         if (!store.open().hasHiddenDeletions() && droppedMs - 1 <= earlierMs) {
             return write -> false;
         }
-        Predicate<Overlay.Write> isDead =
+        Predicate<StoreWrite> isDead =
                 write -> write.undoesInsert() || (timeOf(write) > earlierMs && timeOf(write) < droppedMs);
         var times = new LongSummaryStatistics();
         var timestamps = new LongSummaryStatistics();
@@ -125,15 +125,15 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
                 && changelogTimestamp(write, values) <= timestamps.getMax();
     }
 
-    private static boolean isWindow(Overlay.Write write) {
+    private static boolean isWindow(StoreWrite write) {
         return !isEmitted(write) && !Arrays.equals(write.key(), WindowHeader.KEY.get());
     }
 
-    private long timeOf(Overlay.Write write) {
+    private long timeOf(StoreWrite write) {
         return layout.spec().form().timeOf(write.key());
     }
 
-    private static boolean isEmitted(Overlay.Write write) {
+    private static boolean isEmitted(StoreWrite write) {
         return Arrays.equals(write.key(), Emitted.KEY.get());
     }
 
@@ -142,9 +142,9 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
-        Function<Overlay.Write, Header[]> ofWindow = StoreKeys.super.headers(store, values);
-        Function<Overlay.Write, Header[]> ofRow = write -> isEmitted(write)
+    public Function<StoreWrite, Header[]> headers(TransactionalStore store, ValueLayout values) {
+        Function<StoreWrite, Header[]> ofWindow = StoreKeys.super.headers(store, values);
+        Function<StoreWrite, Header[]> ofRow = write -> isEmitted(write)
                 ? new Header[] {new RecordHeader(Emitted.HEADER, write.value())}
                 : ofWindow.apply(write);
         long fromMs = WindowHeader.retainedFromMs(store.get(WindowHeader.KEY));

@@ -184,7 +184,9 @@ public final class TaskReporter {
         group.total("handed-over-records", "committed input records that came from memory", inputs::handedRecords);
         TaskStores stores = context.stores();
         group.value(
-                "cache-size-bytes-total", "The estimated heap size of uncommitted writes", stores::uncommittedBytes);
+                "cache-size-bytes-total",
+                "The estimated size of uncommitted writes and cached updates",
+                stores::uncommittedBytes);
         group.totalAndRate("restore", "changelog records restored", stores::restoredRecords);
         group.value(
                 "restore-remaining-records-total",

@@ -13,7 +13,8 @@ import io.streamwright.transaction.TaskWriter;
  * interrupt takes more than a tenth of the transaction timeout.</b>
  *
  * <ul>
- *   <li>Memory is the task's share of the output buffer, and of {@code statestore.uncommitted.max.bytes}.
+ *   <li>Memory is the task's share of the output buffer, and of {@code statestore.uncommitted.max.bytes}, which counts store writes
+ *       and cached updates. What a single step adds beyond the heap continues on disk.
  *   <li>Units are input records, timers and results. They are unlimited until a transaction times out ({@link
  *       TransactionSize}) or a unit fails ({@link Setbacks}).
  *   <li>The steps are the flush of the caches, which happens early if it would take too long, and the emission of results

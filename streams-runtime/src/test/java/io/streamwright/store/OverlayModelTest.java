@@ -6,12 +6,16 @@ import com.google.common.primitives.Ints;
 import com.sun.management.ThreadMXBean;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
+import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.store.committed.InMemoryStorage;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.spill.SpillBudget;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.topology.UndoLog;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -22,32 +26,18 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uncommitted writes agree with a map, while their memory is overwritten and reused, and iterators stay open. */
+/** Uncommitted writes agree with a map, while their memory is overwritten, reused or spilled, and iterators stay open. */
 final class OverlayModelTest {
     private static final String STORE = "store";
     private static final int KEYS = 300;
 
     private final InMemoryStorage storage = new InMemoryStorage();
     private final UndoLog undo = new UndoLog();
-    private final TransactionalStore store = new TransactionalStore(
-            STORE,
-            new Owner(STORE),
-            storage.store(STORE),
-            new CurrentRecord() {
-                @Override
-                public long timestamp() {
-                    return timestamp;
-                }
-
-                @Override
-                public UndoLog undoLog() {
-                    return undo;
-                }
-            },
-            Map::of);
+    private TransactionalStore store = newStore(TaskSetup.noSpills());
 
     private final List<Runnable> checksOfOpenIterators = new ArrayList<>();
     private NavigableMap<Bytes, Bytes> committed = new TreeMap<>();
@@ -58,13 +48,29 @@ final class OverlayModelTest {
     private Map<Bytes, Long> written = new LinkedHashMap<>();
 
     private long timestamp;
+    private int rewinds;
+
+    private TransactionalStore newStore(SpillArea spills) {
+        var record = new CurrentRecord() {
+            @Override
+            public long timestamp() {
+                return timestamp;
+            }
+
+            @Override
+            public UndoLog undoLog() {
+                return undo;
+            }
+        };
+        return new TransactionalStore(STORE, new Owner(STORE), storage.store(STORE), record, spills, Map::of);
+    }
 
     @Test
     void laterTransactions_reuseTheChunksOfEarlierOnes() {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         byte[] value = new byte[4_000];
         int transactions = 200;
-        var overlay = new Overlay(() -> {});
+        var overlay = new Overlay(() -> {}, TaskSetup.noSpills(), undo);
 
         long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
 
@@ -84,8 +90,28 @@ final class OverlayModelTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void randomSteps_agreeWithAMap(int seed) {
-        Random random = new Random(seed);
-        for (int step = 0; step < 400; step++) {
+        takeRandomSteps(new Random(seed), 400);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void randomSteps_withSpills_agreeWithAMap_andLeaveNothing(
+            int seed, @TempDir(factory = InMemoryTempDir.class) Path directory) {
+        var budget = new SpillBudget(400_000);
+        var spills = new SpillArea(TaskSetup.TASK, directory, budget);
+        spills.open();
+        store = newStore(spills);
+
+        takeRandomSteps(new Random(seed), 200);
+        store.rollback();
+
+        assertThat(rewinds).isPositive();
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(directory.resolve("uncommitted")).isEmptyDirectory();
+    }
+
+    private void takeRandomSteps(Random random, int steps) {
+        for (int step = 0; step < steps; step++) {
             switch (random.nextInt(12)) {
                 case 0 -> openIterator(random);
                 case 1, 2 -> finishIterators();
@@ -100,6 +126,11 @@ final class OverlayModelTest {
             }
             Bytes key = key(random.nextInt(KEYS));
             assertThat(Bytes.wrap(store.get(key))).isEqualTo(current.get(key));
+            boolean forward = random.nextBoolean();
+            var nearest = store.nearest(KeyRange.ALL.beyond(key, forward), forward);
+            assertThat(nearest == null ? null : nearest.key)
+                    .isEqualTo(forward ? current.higherKey(key) : current.lowerKey(key));
+            assertThat(store.approximateEntries()).isEqualTo(current.size());
         }
         openIterator(random);
         finishIterators();
@@ -136,6 +167,16 @@ final class OverlayModelTest {
         assertThat(store.uncommittedBytes()).isLessThan(3_000);
     }
 
+    @Test
+    void unitOverwritesALargeRowOften_undoLogKeepsFewCopies() {
+        undo.start();
+        for (int write = 0; write < 100; write++) {
+            store.put(key(0), new byte[100_000]);
+        }
+
+        assertThat(undo.isRecording()).isFalse();
+    }
+
     private void write(Random random, int count) {
         for (int write = 0; write < count; write++) {
             Bytes key = key(random.nextInt(KEYS));
@@ -162,7 +203,12 @@ final class OverlayModelTest {
             openIterator(random);
         }
         write(random, 20);
-        assertThat(undo.rollBack()).isTrue();
+        if (!undo.rollBack()) {
+            assertThat(store.open().hasSpilled()).isTrue();
+            rewinds++;
+            rollBack();
+            return;
+        }
         undo.giveUp();
         current = rows;
         written = order;
@@ -194,13 +240,14 @@ final class OverlayModelTest {
     private void sealOrCommit() {
         if (sealed == null) {
             List<Map.Entry<Bytes, Long>> logged = new ArrayList<>();
+            store.freeze();
             store.open().forEachWrite(write -> logged.add(Map.entry(Bytes.wrap(write.key()), write.timestamp())));
             assertThat(logged).isEqualTo(List.copyOf(written.entrySet()));
             written.clear();
             store.seal();
             sealed = new TreeMap<>(current);
         } else {
-            storage.write(List.of(new StoreUpdate(STORE, 0, store.committing())));
+            storage.write(List.of(new StoreUpdate(STORE, 0, store.committing().changesOutside(List.of()))));
             store.afterCommit();
             committed = sealed;
             sealed = null;

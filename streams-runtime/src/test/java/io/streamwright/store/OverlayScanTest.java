@@ -27,6 +27,7 @@ final class OverlayScanTest {
                 return method.getReturnType() == boolean.class ? false : null;
             }),
             () -> 0,
+            TaskSetup.noSpills(),
             Map::of);
 
     @Test

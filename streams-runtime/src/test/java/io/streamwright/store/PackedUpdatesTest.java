@@ -2,6 +2,7 @@ package io.streamwright.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +14,9 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
+import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.spill.SpillBudget;
+import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.StoredRow;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -48,7 +53,18 @@ final class PackedUpdatesTest {
     private Path directory;
 
     private final UndoLog undo = new UndoLog();
-    private final PackedUpdates<Object, String> cache = new PackedUpdates<>(undo);
+    private final CurrentRecord current = new CurrentRecord() {
+        @Override
+        public long timestamp() {
+            return 0;
+        }
+
+        @Override
+        public UndoLog undoLog() {
+            return undo;
+        }
+    };
+    private PackedUpdates<Object, String> cache = new PackedUpdates<>(current, TaskSetup.noSpills());
     private final Random random = new Random(112);
     private Map<Object, HeldUpdate<Object, String>> expected = new LinkedHashMap<>();
     private TableStore<Object, String> store;
@@ -105,6 +121,41 @@ final class PackedUpdatesTest {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void spilledUpdates_agreeWithAMap_andLeaveNothing(Kind kind) {
+        var budget = new SpillBudget(4_000);
+        var spills = new SpillArea(TaskSetup.TASK, directory, budget);
+        spills.open();
+        cache = new PackedUpdates<>(current, spills);
+        try (TaskStores stores = new TaskSetup(directory).logged(kind.store()).open()) {
+            store = TaskSetup.store(stores, STORE);
+            for (int step = 0; step < 300; step++) {
+                write(kind);
+                Object key = kind.keys.apply(random.nextInt(KEYS));
+                assertThat(contentOf(cache.find(store.row(key)))).isEqualTo(contentOf(expected.get(key)));
+            }
+            assertThat(directory.resolve("uncommitted")).isNotEmptyDirectory();
+
+            cache.replaceRows(row -> row);
+            assertThat(keysOfAFailingDrain())
+                    .isEqualTo(expected.keySet().stream().limit(5).toList());
+            List.copyOf(expected.keySet()).subList(0, 5).forEach(expected::remove);
+            for (int writes : new int[] {3, 1, 0}) {
+                cache.drain(update -> {
+                    Object key = keyOf(update);
+                    assertThat(contentOf(update)).isEqualTo(contentOf(expected.remove(key)));
+                    IntStream.range(0, writes).forEach(_ -> write(kind));
+                });
+            }
+
+            assertThat(expected).isEmpty();
+            assertThat(cache.bytes()).isZero();
+            assertThat(budget.usedBytes()).isZero();
+            assertThat(directory.resolve("uncommitted")).isEmptyDirectory();
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"ROWS", "ROWS_WITH_HEADERS", "WINDOWS", "SESSIONS"})
     void ordinaryUpdate_leavesNoObjectInTheCache(Kind kind) {
         var setup = new TaskSetup(directory);
@@ -137,6 +188,22 @@ final class PackedUpdatesTest {
                 return origin.get() == null;
             });
         }
+    }
+
+    private List<Object> keysOfAFailingDrain() {
+        List<Object> keys = new ArrayList<>();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> cache.drain(update -> {
+                    keys.add(keyOf(update));
+                    if (keys.size() == 5) {
+                        throw new IllegalStateException();
+                    }
+                }));
+        return keys;
+    }
+
+    private static Object keyOf(HeldUpdate<Object, String> update) {
+        return update.after().key();
     }
 
     private RecordMetadata mergeAndUndo(RecordMetadata origin) {

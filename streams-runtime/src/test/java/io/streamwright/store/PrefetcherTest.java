@@ -28,6 +28,7 @@ final class PrefetcherTest {
                 return method.getReturnType() == boolean.class ? true : null;
             }),
             () -> 0,
+            TaskSetup.noSpills(),
             Map::of);
 
     @Test

@@ -9,6 +9,8 @@ import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.store.committed.FlushLimits;
+import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.spill.SpillBudget;
 import io.streamwright.store.view.CurrentRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ final class TaskSetup {
     private final List<TaskStore> stores = new ArrayList<>();
     private FlushLimits flushLimits = FlushLimits.DEFAULT;
     private long memoryMaxBytes = 1 << 20;
+    private SpillBudget spillBudget = SpillBudget.PROCESS;
     private TestContext context;
     Clock clock = Clock.system();
 
@@ -72,6 +75,16 @@ final class TaskSetup {
         return evicts ? memoryMaxBytes(2_000) : this;
     }
 
+    TaskSetup spillBudget(SpillBudget budget) {
+        spillBudget = budget;
+        return this;
+    }
+
+    /** Returns an area that is not open, so that nothing spills. */
+    static SpillArea noSpills() {
+        return new SpillArea(TASK, Path.of("unused"), new SpillBudget(Long.MAX_VALUE));
+    }
+
     TaskSetup context(TestContext newContext) {
         context = newContext;
         return this;
@@ -111,7 +124,7 @@ final class TaskSetup {
 
     TaskStores open() {
         return TaskStores.open(new TaskStoresOptions(
-                TASK, directory, stores, recordInWork, context, memoryMaxBytes, flushLimits, clock));
+                TASK, directory, stores, recordInWork, context, memoryMaxBytes, flushLimits, spillBudget, clock));
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The test asks for what it has built.

@@ -29,7 +29,8 @@ final class TimedRowsTest {
     private final CountingStorage storage = new CountingStorage();
 
     private TimedRows open() {
-        return TimedRows.open(STORE, ValueLayout.TIMESTAMPED, new Owner("test"), storage, () -> 0, Map::of);
+        return TimedRows.open(
+                STORE, ValueLayout.TIMESTAMPED, new Owner("test"), storage, () -> 0, TaskSetup.noSpills(), Map::of);
     }
 
     private static Bytes key(int number) {

@@ -161,6 +161,11 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
         }
 
         @Override
+        public int sizeBytes() {
+            return stored.sizeBytes();
+        }
+
+        @Override
         public K key() {
             return stored.key();
         }

@@ -31,6 +31,11 @@ public interface CommittedStorage extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Does the slow part of writing a {@link StoreUpdate.Large} update, without a lock or any effect. Returns the update to write instead. */
+    default StoreUpdate prepare(StoreUpdate update) {
+        return update;
+    }
+
     /** Writes the entries and changelog offsets of all updates atomically. They can be read only during the call. */
     void write(List<StoreUpdate> updates);
 

@@ -65,7 +65,7 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
                 : new KeyRange(start, key);
     }
 
-    boolean contains(Bytes key) {
+    public boolean contains(Bytes key) {
         return (start == null || start.compareTo(key) <= 0) && (end == null || key.compareTo(end) < 0);
     }
 

@@ -25,6 +25,13 @@ public interface PersistentStorageProvider {
     CommittedStorage open(
             TaskId taskId, Path directory, List<StoreLayout> stores, FlushLimits limits, Map<String, Object> configs);
 
+    /**
+     * Creates empty stores that need not survive a crash or their closing. On a full disk, it waits for space. Any thread may close the result.
+     *
+     * @param directory one that the caller deletes afterwards
+     */
+    CommittedStorage openTemporary(TaskId taskId, Path directory, List<String> stores);
+
     /** Returns the format of the files that {@link CommittedStorage#prepareLoad} takes. */
     TableFiles tableFiles();
 

@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,29 @@ public record StoreUpdate(
 
         /** Returns whether {@link #forEach} may read stores or fail. */
         default boolean isComputed() {
+            return true;
+        }
+
+        /** Returns whether the changes may not fit on the heap. */
+        default boolean isLarge() {
+            return false;
+        }
+    }
+
+    /**
+     * Changes with distinct keys that are read from disk.
+     *
+     * @param sorted the same changes with ascending keys
+     * @param directory where {@link CommittedStorage#prepare} may put a file; the caller deletes it afterwards
+     */
+    public record Large(Changes changes, Changes sorted, Path directory) implements Changes {
+        @Override
+        public void forEach(Receiver receiver) {
+            changes.forEach(receiver);
+        }
+
+        @Override
+        public boolean isLarge() {
             return true;
         }
     }

@@ -25,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Puts a memory tier in front of the storage of one task: commits go to memory, and reach the disk later in batches.
+ * Puts a memory tier in front of the storage of one task: commits go to memory, and reach the disk later in batches. A commit that is
+ * too large for the heap goes straight to disk.
  *
  * <p>The changelog is the write-ahead log. {@link FlushLimits} bounds how much of it a restart replays after a crash.
  *
@@ -120,7 +121,29 @@ public final class TieredStorage implements CommittedStorage {
     }
 
     @Override
+    public StoreUpdate prepare(StoreUpdate update) {
+        return disk.prepare(update);
+    }
+
+    @Override
     public void write(List<StoreUpdate> updates) {
+        if (updates.stream().anyMatch(update -> update.changes().isLarge())) {
+            writeToDisk(updates);
+        } else {
+            writeToMemory(updates);
+        }
+    }
+
+    private void writeToDisk(List<StoreUpdate> updates) {
+        lock.exclusively(() -> {
+            updates.forEach(update -> named(update.store()).prepareChange(Optional.empty()));
+            writeBehind.writeThrough(updates);
+            updates.forEach(update -> named(update.store()).clear(OptionalLong.of(update.position())));
+            flush();
+        });
+    }
+
+    private void writeToMemory(List<StoreUpdate> updates) {
         List<TieredStore> changed = new ArrayList<>();
         List<CommitChanges> changes = new ArrayList<>();
         for (StoreUpdate update : updates) {

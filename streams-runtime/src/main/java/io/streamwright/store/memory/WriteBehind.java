@@ -48,7 +48,7 @@ final class WriteBehind implements AutoCloseable {
     /** The turn of the pending batch; null if it needs none, or has been hurried. */
     private WriteTurns.@Nullable Turn turn;
     /**
-     * Whether a commit has been only partly applied to the entries in memory, which must then not be written to disk.
+     * Whether a commit has been only partly applied. The entries in memory must then not be written to disk.
      */
     private boolean isTorn;
 
@@ -71,9 +71,17 @@ final class WriteBehind implements AutoCloseable {
         isTorn = false;
     }
 
+    /** Writes all commits, and then one that does not pass the memory. It cannot be repeated, so after its failure nothing more is written. */
+    void writeThrough(List<StoreUpdate> commit) {
+        writeNow();
+        isTorn = true;
+        disk.write(commit);
+        isTorn = false;
+    }
+
     private void requireWhole() {
         if (isTorn) {
-            throw new StoreInvariantException("task " + task + " failed while applying a commit to its state in memory;"
+            throw new StoreInvariantException("task " + task + " failed while applying a commit to its state;"
                     + " restart the application: the state on disk is intact, and the changelog holds the rest");
         }
     }

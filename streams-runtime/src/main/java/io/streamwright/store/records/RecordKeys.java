@@ -1,8 +1,8 @@
 package io.streamwright.store.records;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.store.Overlay;
 import io.streamwright.store.StoreKeys;
+import io.streamwright.store.StoreWrite;
 import io.streamwright.store.TransactionalStore;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
@@ -38,7 +38,7 @@ public final class RecordKeys implements StoreKeys {
     }
 
     @Override
-    public byte @Nullable [] changelogKey(Overlay.Write write) {
+    public byte @Nullable [] changelogKey(StoreWrite write) {
         return Bytes.wrap(write.key()).equals(RecordClock.KEY) ? null : write.key();
     }
 

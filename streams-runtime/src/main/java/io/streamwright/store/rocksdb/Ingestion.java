@@ -7,6 +7,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.loop.Nonces;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.disk.WaitingWrite;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -60,9 +61,29 @@ final class Ingestion {
     /** Writes the file, and adds the intent to those of other stores. Nothing changes until they are {@linkplain #commit committed}. */
     void propose(StoreUpdate.Changes changes, WriteBatch batch, WriteBatch intents) throws RocksDBException {
         long number = Nonces.next();
-        DiskSpaceWait.retry(families, () -> SstFiles.write(file(number), families.optionsOf(store), changes));
+        if (changes instanceof Written(Path written)) {
+            move(written, file(number));
+        } else {
+            var _ = write(changes, file(number));
+        }
         batch.delete(families.positions(), intentKey);
         intents.put(families.positions(), intentKey, Bytes.concat(Longs.toByteArray(number), batch.data()));
+    }
+
+    /** Writes a file for a later {@link #propose}. Another thread may be writing the database. */
+    Written write(StoreUpdate.Changes changes, Path file) throws RocksDBException {
+        DiskSpaceWait.retry(families, () -> SstFiles.write(file, families.optionsOf(store), changes));
+        return new Written(file);
+    }
+
+    private void move(Path written, Path target) {
+        try {
+            if (!Files.notExists(written)) {
+                new WaitingWrite(families.directory()).run(() -> Files.move(written, target));
+            }
+        } catch (IOException e) {
+            throw new ProcessorStateException("cannot move " + written + " to " + target, e);
+        }
     }
 
     /** Makes intents durable all at once, together with any other content of their batch, which thus precedes the files. */
@@ -108,5 +129,18 @@ final class Ingestion {
 
     private String suffix() {
         return "." + families.store(store).getID() + SUFFIX;
+    }
+
+    /** Changes that are in a finished file, which does not exist if there are none. */
+    record Written(Path file) implements StoreUpdate.Changes {
+        @Override
+        public void forEach(StoreUpdate.Receiver receiver) {
+            throw new UnsupportedOperationException(file + " can only be ingested");
+        }
+
+        @Override
+        public boolean isLarge() {
+            return true;
+        }
     }
 }

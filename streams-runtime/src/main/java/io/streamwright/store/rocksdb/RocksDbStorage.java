@@ -57,6 +57,7 @@ import org.slf4j.LoggerFactory;
 final class RocksDbStorage implements CommittedStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDbStorage.class);
     static final String DATABASE = "rocksdb";
+    private static final String PREPARED_FILE = "commit.sst";
 
     private final DirectoryLock lock;
     private final ColumnFamilies families;
@@ -80,6 +81,8 @@ final class RocksDbStorage implements CommittedStorage {
     private final List<Ingestion> ingestions = new ArrayList<>();
 
     private final long minFileBytes;
+
+    private boolean isTemporary;
 
     private RocksDbStorage(DirectoryLock lock, ColumnFamilies families, FlushLimits limits) {
         this.minFileBytes = limits.smallestFileBytes();
@@ -284,6 +287,11 @@ final class RocksDbStorage implements CommittedStorage {
                         + unlogged + ", which have no changelog";
     }
 
+    /** Makes {@link #close} drop the writes that are not flushed. */
+    void makeTemporary() {
+        isTemporary = true;
+    }
+
     @Override
     public Optional<Checkpoint> initialCheckpoint(String name) {
         return Optional.ofNullable(initialCheckpoints.get(name));
@@ -302,6 +310,20 @@ final class RocksDbStorage implements CommittedStorage {
     public OptionalLong position(String name) {
         Long position = positions.get(name);
         return position == null ? OptionalLong.empty() : OptionalLong.of(position);
+    }
+
+    @Override
+    public StoreUpdate prepare(StoreUpdate update) {
+        if (!(update.changes() instanceof StoreUpdate.Large large)) {
+            return update;
+        }
+        try {
+            StoreUpdate.Changes written = new Ingestion(families, update.store(), withoutLog)
+                    .write(large.sorted(), large.directory().resolve(PREPARED_FILE));
+            return new StoreUpdate(update.store(), update.position(), update.dropped(), written, update.checkpoint());
+        } catch (RocksDBException e) {
+            throw named(update.store()).failed("prepare a commit", e);
+        }
     }
 
     @Override
@@ -346,16 +368,17 @@ final class RocksDbStorage implements CommittedStorage {
         if (update.dropped().isPresent()) {
             drop(batch, store, update.dropped().get());
         }
+        if (update.changes() instanceof Ingestion.Written written) {
+            store.compaction().end(); // these rows are not counted
+            store.gaps().startBulkWrite();
+            addAsFile(update, written, batch);
+            return 0;
+        }
         store.gaps().startWrite();
         if (update.changes() instanceof StoreUpdate.Sorted sorted
                 && sorted.bytes() >= minFileBytes
                 && store.compaction().isDeferred()) {
-            var ingestion = new Ingestion(families, update.store(), withoutLog);
-            try (WriteBatch progress = new WriteBatch()) {
-                putProgress(progress, update);
-                buffer.change(() -> ingestion.propose(file -> store.passRows(update, file), progress, batch));
-            }
-            ingestions.add(ingestion);
+            addAsFile(update, file -> store.passRows(update, file), batch);
             return sorted.bytes();
         }
         store.passRows(update, (key, value) -> {
@@ -371,6 +394,15 @@ final class RocksDbStorage implements CommittedStorage {
         });
         putProgress(batch, update);
         return 0;
+    }
+
+    private void addAsFile(StoreUpdate update, StoreUpdate.Changes rows, WriteBatch batch) throws RocksDBException {
+        var ingestion = new Ingestion(families, update.store(), withoutLog);
+        try (WriteBatch progress = new WriteBatch()) {
+            putProgress(progress, update);
+            buffer.change(() -> ingestion.propose(rows, progress, batch));
+        }
+        ingestions.add(ingestion);
     }
 
     /** Completes the files of a failed attempt if their intents were written, and deletes them otherwise. */
@@ -547,7 +579,9 @@ final class RocksDbStorage implements CommittedStorage {
     @Override
     public void close() {
         try {
-            flush(true);
+            if (!isTemporary) {
+                flush(true);
+            }
         } finally {
             release();
         }

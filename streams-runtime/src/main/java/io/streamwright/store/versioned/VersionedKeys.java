@@ -2,8 +2,8 @@ package io.streamwright.store.versioned;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.BuiltInVersionedStore;
-import io.streamwright.store.Overlay;
 import io.streamwright.store.StoreKeys;
+import io.streamwright.store.StoreWrite;
 import io.streamwright.store.TransactionalStore;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
@@ -54,7 +54,7 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
      * removal of an expired version, which is left to log compaction.
      */
     @Override
-    public byte @Nullable [] changelogKey(Overlay.Write write) {
+    public byte @Nullable [] changelogKey(StoreWrite write) {
         Bytes key = Bytes.wrap(write.key());
         return write.value() == null || !VersionedLayout.isVersion(key) ? null : VersionedLayout.keyOf(key);
     }
@@ -77,12 +77,12 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
-    public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+    public byte @Nullable [] changelogValue(StoreWrite write, ValueLayout values) {
         return VersionedLayout.fromStored(Objects.requireNonNull(write.value()));
     }
 
     @Override
-    public long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+    public long changelogTimestamp(StoreWrite write, ValueLayout values) {
         return VersionedLayout.timestampOf(Bytes.wrap(write.key()));
     }
 
@@ -100,17 +100,19 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         Versions versions = new Versions(store, supplier);
-        for (LogRecord record : records) {
-            byte[] key = record.key();
-            if (key != null) {
-                versions.restore(key, record);
+        StoreUpdate.Changes changes = store.writesOf(() -> {
+            for (LogRecord record : records) {
+                byte[] key = record.key();
+                if (key != null) {
+                    versions.restore(key, record);
+                }
             }
-        }
-        return new StoreUpdate(update.store(), update.position(), store.takeWrites());
+        });
+        return new StoreUpdate(update.store(), update.position(), changes);
     }
 
     @Override
-    public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
-        return Overlay.Write::headersOfDeletion;
+    public Function<StoreWrite, Header[]> headers(TransactionalStore store, ValueLayout values) {
+        return StoreWrite::headersOfDeletion;
     }
 }

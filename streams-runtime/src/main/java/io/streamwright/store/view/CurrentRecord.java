@@ -22,6 +22,9 @@ public interface CurrentRecord {
     /** Notes that the record has written a key and value of this size, which is an effect that the {@link #undoLog} has. */
     default void noteWrite(int sizeBytes) {}
 
+    /** Notes that a record cache has grown, which an update of a large row can cause with a small write. */
+    default void noteCached(long sizeBytes) {}
+
     /** Returns the log that undoes the record's writes. By default it never records. */
     default UndoLog undoLog() {
         return new UndoLog();

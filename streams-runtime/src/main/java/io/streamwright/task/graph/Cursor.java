@@ -205,7 +205,12 @@ public final class Cursor implements CurrentRecord {
         }
     }
 
-    /** Returns the size of all store writes so far, including those that were replaced or rolled back. */
+    @Override
+    public void noteCached(long sizeBytes) {
+        writtenBytes += sizeBytes;
+    }
+
+    /** Returns the size of all store writes and cached updates so far, including those that were replaced or rolled back. */
     public long writtenBytes() {
         return writtenBytes;
     }

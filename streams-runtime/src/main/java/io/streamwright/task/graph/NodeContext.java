@@ -130,7 +130,7 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     public <K, V> UpdateCache<K, V> createUpdateCache() {
-        var cache = new PackedUpdates<K, V>(undoLog());
+        PackedUpdates<K, V> cache = task.stores().newCache();
         cachePrefetch = cache::prefetch;
         return cache;
     }

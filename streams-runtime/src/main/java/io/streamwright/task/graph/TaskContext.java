@@ -232,7 +232,7 @@ public final class TaskContext implements TransactionalState {
         deferredBytes += bytes;
     }
 
-    /** Returns the size of the uncommitted store writes, including those that operators have put off. */
+    /** Returns the size of the uncommitted store writes and cached updates, including the writes that operators have put off. */
     public long uncommittedBytes() {
         return stores.uncommittedBytes() + deferredBytes;
     }
@@ -366,5 +366,6 @@ public final class TaskContext implements TransactionalState {
         sealed();
         cachedUpdates = 0;
         deferredBytes = 0;
+        stores.discardCaches();
     }
 }
