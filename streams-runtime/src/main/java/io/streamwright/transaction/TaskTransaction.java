@@ -188,7 +188,8 @@ public final class TaskTransaction {
         return switch (state) {
             case COMMIT_BACKOFF -> notBeforeMs;
             case IDLE -> opening.nextStepMs();
-            case COMMITTING, ABORTING -> calledAtMs + requestTimeoutMs;
+            case COMMITTING -> calledAtMs + writer.sendingTimeMs() + requestTimeoutMs;
+            case ABORTING -> calledAtMs + requestTimeoutMs;
             case OPEN -> NEVER;
         };
     }

@@ -56,6 +56,9 @@ public interface TaskWriter {
     /** Starts the commit. If the future fails, call this again, or {@link #abort}, or {@link #abandon}. */
     CompletableFuture<CommitResult> commit();
 
+    /** Returns how much longer than a request the pending commit may take, because it has too many records to send at once. */
+    long sendingTimeMs();
+
     /** Returns the outcome of the last {@link #commit}. Unlike the future of that call, it does not fail while a committer keeps trying. */
     CompletableFuture<CommitResult> outcome();
 

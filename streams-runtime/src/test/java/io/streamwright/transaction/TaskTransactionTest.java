@@ -12,6 +12,19 @@ import org.junit.jupiter.api.Test;
 
 class TaskTransactionTest extends TransactionFixture {
     @Test
+    void outputHasContinuedOnDisk_commitGetsTheTransactionTimeoutToSendIt() {
+        start();
+        transaction.open(1);
+        appendMuch();
+
+        transaction.commit(1);
+
+        assertThat(transaction.step(1 + RESPONSE_TIMEOUT_MS)).isFalse();
+        assertThat(transaction.isCommitting()).isTrue();
+        assertThat(transaction.nextStepMs()).isEqualTo(1 + TRANSACTION_TIMEOUT_MS + RESPONSE_TIMEOUT_MS);
+    }
+
+    @Test
     void newTransaction_opensItsIdAndRewindsToTheCommittedOffsets() {
         log.committed.put(INPUT, new OffsetAndMetadata(7));
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class TransactionFixture {
     static final long AFTER_BACKOFF = 5_000;
     static final long TASK_TIMEOUT_MS = 60_000;
+    static final long TRANSACTION_TIMEOUT_MS = 10_000;
     static final long RESPONSE_TIMEOUT_MS = 30_000;
     static final TopicPartition INPUT = new TopicPartition("in", 0);
 
@@ -69,8 +70,8 @@ abstract class TransactionFixture {
                 RESPONSE_TIMEOUT_MS,
                 100,
                 Jitter.NONE);
-        var settings =
-                new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
+        var settings = new CommitterSettings(
+                "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofSeconds(1), 1 << 20, directory, errors);
         committers = new OwnCommitters(
                 new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock, Set.of()), loops);
         writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
@@ -124,6 +125,12 @@ abstract class TransactionFixture {
 
     void append() {
         writer.append(new TopicPartition("out", 0), 1, null, new byte[1], LogRecord.NO_HEADERS);
+    }
+
+    /** Appends more than the heap may hold. */
+    void appendMuch() {
+        writer.append(new TopicPartition("out", 0), 1, null, new byte[300_000], LogRecord.NO_HEADERS);
+        append();
     }
 
     void deliver() {

@@ -6,6 +6,7 @@ import io.streamwright.topology.UndoLog;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TaskWriter;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     private final TaskId task;
     private final int memberSince;
     private final String transactionalId;
+    private final Duration transactionTimeout;
     private final CommitRoute route;
     private final Supplier<B> buffers;
 
@@ -42,10 +44,17 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     /** Whether a commit has failed since the last one that succeeded, so that the next should fail no bundle. */
     private boolean suspect;
 
-    BufferingWriter(TaskId task, int memberSince, String transactionalId, CommitRoute route, Supplier<B> buffers) {
+    BufferingWriter(
+            TaskId task,
+            int memberSince,
+            String transactionalId,
+            Duration transactionTimeout,
+            CommitRoute route,
+            Supplier<B> buffers) {
         this.task = task;
         this.memberSince = memberSince;
         this.transactionalId = transactionalId;
+        this.transactionTimeout = transactionTimeout;
         this.route = route;
         this.buffers = buffers;
         this.records = buffers.get();
@@ -137,6 +146,11 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         CompletableFuture<CommitResult> reply = commit.nextReply();
         route.add(commit, suspect || commit.records.isLarge());
         return reply;
+    }
+
+    @Override
+    public long sendingTimeMs() {
+        return pending != null && pending.records.isLarge() ? transactionTimeout.toMillis() : 0;
     }
 
     @Override

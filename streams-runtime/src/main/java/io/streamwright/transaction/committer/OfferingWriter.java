@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.Offer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,10 +28,11 @@ final class OfferingWriter extends BufferingWriter<OfferingBuffer> implements Of
             TaskId task,
             int memberSince,
             String transactionalId,
+            Duration transactionTimeout,
             CommitRoute route,
             Supplier<OfferingBuffer> buffers,
             OfferedTopics topics) {
-        super(task, memberSince, transactionalId, route, buffers);
+        super(task, memberSince, transactionalId, transactionTimeout, route, buffers);
         this.topics = topics;
     }
 

@@ -39,6 +39,7 @@ public final class OwnCommitters implements Committers {
                 task,
                 resources.membership().memberSince(),
                 id,
+                resources.settings().transactionTimeout(),
                 committer,
                 () -> new RecordBuffer(task, budget, checks));
     }

@@ -6,6 +6,7 @@ import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,15 +138,17 @@ public final class SharedCommitters implements Committers {
         String pattern = resources.settings().sharedIdPrefix(instance) + "*";
         Function<TopicPartition, RecordCheck> checks = resources.support().recordChecks(pattern);
         int memberSince = resources.membership().memberSince();
+        Duration timeout = resources.settings().transactionTimeout();
         if (offeredTopics.isEmpty()) {
             return new BufferingWriter<>(
-                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(task, budget, checks));
+                    task, memberSince, pattern, timeout, new Route(task), () -> new RecordBuffer(task, budget, checks));
         }
         OfferedTopics topics = offeredTopics.get();
         return new OfferingWriter(
                 task,
                 memberSince,
                 pattern,
+                timeout,
                 new Route(task),
                 () -> new OfferingBuffer(task, budget, checks, topics),
                 topics);
