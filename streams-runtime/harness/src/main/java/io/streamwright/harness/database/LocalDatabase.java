@@ -71,6 +71,10 @@ public abstract class LocalDatabase implements AutoCloseable {
 
     abstract ProcessBuilder serverCommand();
 
+    public int port() {
+        return port;
+    }
+
     /** Returns the URL of an empty database, with an administrator's credentials. */
     public abstract String url();
 

@@ -86,10 +86,6 @@ public final class LocalPostgres extends LocalDatabase {
         return command("postgres", "-h", "127.0.0.1", "-p", String.valueOf(port), "-k", "");
     }
 
-    public int port() {
-        return port;
-    }
-
     @Override
     public String url() {
         return url(port, "postgres");
