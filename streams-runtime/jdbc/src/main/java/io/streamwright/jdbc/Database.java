@@ -28,7 +28,7 @@ public final class Database {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
-    private final Transactions.Connector connector;
+    private final Connector connector;
 
     /** The data source or URL, by which sinks belong together; empty if they are independent. */
     private final Optional<Object> source;
@@ -38,7 +38,7 @@ public final class Database {
     private final Transactions transactions;
     private final Positions positions;
 
-    private Database(Transactions.Connector connector, Optional<Object> source, int connections, Duration timeout) {
+    private Database(Connector connector, Optional<Object> source, int connections, Duration timeout) {
         this.connector = connector;
         this.source = source;
         this.connections = connections;
@@ -50,7 +50,7 @@ public final class Database {
     /** Returns the database behind a data source, which should be a connection pool. It does not connect yet. */
     public static Database of(DataSource source) {
         return new Database(
-                requireNonNull(source, "source cannot be null")::getConnection,
+                new Connector.OfDataSource(requireNonNull(source, "source cannot be null")),
                 Optional.of(source),
                 DEFAULT_CONNECTIONS,
                 DEFAULT_TIMEOUT);
@@ -76,8 +76,7 @@ public final class Database {
                             + " org.xerial:sqlite-jdbc",
                     e);
         }
-        return new Database(
-                () -> DriverManager.getConnection(url), Optional.of(url), DEFAULT_CONNECTIONS, DEFAULT_TIMEOUT);
+        return new Database(new Connector.OfUrl(url), Optional.of(url), DEFAULT_CONNECTIONS, DEFAULT_TIMEOUT);
     }
 
     /** Returns a database whose sinks together use at most this many connections: by default 4, and with SQLite 1. */

@@ -125,6 +125,16 @@ interface Dialect {
     /** Sets the session up for a transaction, which the server must end if this client falls silent for the timeout. */
     default void begin(Session session) throws SQLException {}
 
+    /** Returns a condition that is false in a session which a driver has silently opened after {@link #begin}. */
+    default String hasBegun() {
+        return "1 = 1";
+    }
+
+    /** Rolls back a transaction that has failed. */
+    default void rollBack(Session session) throws SQLException {
+        session.connection().rollback();
+    }
+
     /** Undoes {@link #begin} after the transaction. */
     default void end(Session session) throws SQLException {}
 

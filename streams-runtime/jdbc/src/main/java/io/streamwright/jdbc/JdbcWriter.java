@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.processor.api.Record;
+import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.sink.SinkPosition;
 import io.streamwright.sink.SinkSystem;
 import io.streamwright.sink.SinkWriter;
@@ -15,9 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Commits each batch of a partition together with its position. Its calls must not overlap. */
+/**
+ * Commits each batch of a partition together with its position. Its calls must not overlap.
+ *
+ * <p><b>Rule:</b> an error blames a record only if the database accepts other work. Its code proves nothing: PostgreSQL has the same
+ * one for an oversized key and for refusing all writes, and a replica that lags lacks the row that a foreign key needs. So a single
+ * record is rejected only if it fails twice, each time after its position was moved, and a write without it commits in between.
+ * The rejection of a larger batch only makes the task halve it.
+ */
 final class JdbcWriter<K extends @Nullable Object, V extends @Nullable Object> implements SinkWriter<K, V> {
     private final Transactions transactions;
     private final Target.Batches<K, V> batches;
@@ -46,11 +55,29 @@ final class JdbcWriter<K extends @Nullable Object, V extends @Nullable Object> i
         commit(records.isEmpty() ? List.of() : List.of(new SinkSystem.Run<>(this, records)), Map.of(this, next));
     }
 
-    /** Implements {@link SinkSystem#write}, under the longest timeout that one of the writers has. */
+    /** Implements {@link SinkSystem#write}. */
     static void commit(List<SinkSystem.Run<?, ?>> runs, Map<SinkWriter<?, ?>, SinkPosition> next) {
         List<JdbcWriter<?, ?>> writers = next.keySet().stream()
                 .<JdbcWriter<?, ?>>map(writer -> (JdbcWriter<?, ?>) writer)
                 .toList();
+        Function<JdbcWriter<?, ?>, Optional<SinkPosition>> advanced =
+                writer -> Optional.of(requireNonNull(next.get(writer)));
+        try {
+            attempt(writers, runs, advanced);
+        } catch (RecordRejectedBySinkException e) {
+            if (runs.stream().mapToInt(run -> run.records().size()).sum() > 1) {
+                throw e;
+            }
+            attempt(writers, List.of(), writer -> writer.claim.position());
+            attempt(writers, runs, advanced);
+        }
+    }
+
+    /** Runs one transaction, under the longest timeout that one of the writers has. */
+    private static void attempt(
+            List<JdbcWriter<?, ?>> writers,
+            List<SinkSystem.Run<?, ?>> runs,
+            Function<JdbcWriter<?, ?>, Optional<SinkPosition>> next) {
         Transactions transactions = writers.stream()
                 .map(writer -> writer.transactions)
                 .max(Comparator.comparingInt(Transactions::timeoutSeconds))
@@ -58,28 +85,32 @@ final class JdbcWriter<K extends @Nullable Object, V extends @Nullable Object> i
         boolean hasStatement = runs.stream()
                 .anyMatch(
                         run -> ((JdbcWriter<?, ?>) run.writer()).batches.table().isEmpty());
+        Map<JdbcWriter<?, ?>, Positions.Claim> moved = new HashMap<>();
         try {
             transactions
                     .commit(hasStatement, session -> {
                         // First, so that a writer that holds any lock also holds the position, where its successor
                         // finds it.
-                        Map<JdbcWriter<?, ?>, Positions.Claim> moved = new HashMap<>();
                         for (JdbcWriter<?, ?> writer : writers) {
-                            moved.put(writer, writer.move(session, requireNonNull(next.get(writer))));
+                            moved.put(writer, writer.move(session, next.apply(writer)));
                         }
                         for (SinkSystem.Run<?, ?> run : runs) {
                             writeRun(session, run);
                         }
+                        Positions.confirm(session, moved.values());
                         return moved;
                     })
-                    .forEach((writer, moved) -> writer.claim = moved);
+                    .forEach((writer, committed) -> writer.claim = committed);
         } catch (SQLException e) {
-            throw SqlErrors.translate(e);
+            boolean reachedRecords = moved.size() == writers.size() && !runs.isEmpty();
+            throw reachedRecords && SqlErrors.kindOf(e) == SqlErrors.Kind.BAD_RECORD
+                    ? new RecordRejectedBySinkException(SqlErrors.describe(e), e)
+                    : SqlErrors.translate(e);
         }
     }
 
     /** A table that is gone or has changed is checked, and possibly created, by the next opening. */
-    private Positions.Claim move(Session session, SinkPosition next) throws SQLException {
+    private Positions.Claim move(Session session, Optional<SinkPosition> next) throws SQLException {
         try {
             Positions.Claim moved = Positions.move(session, claim, next);
             Optional<TableIdentity> table = batches.table();

@@ -123,7 +123,9 @@ record MySqlDialect(boolean isMariaDb) implements Dialect {
                 + " CONCAT(REPLACE(@@session.sql_mode, 'EMPTY_STRING_IS_NULL', 'STRICT_TRANS_TABLES'), ',NO_AUTO_VALUE_ON_ZERO')"
                 + (inUtc ? ", SESSION time_zone = '+00:00'" : ""));
         T result = work.run(session);
-        session.update("SET SESSION sql_mode = @streamwright_strict, SESSION time_zone = @streamwright_zone");
+        // A session that has silently replaced ours lacks the variables. The check before the commit reports that.
+        session.update("SET SESSION sql_mode = COALESCE(@streamwright_strict, @@session.sql_mode),"
+                + " SESSION time_zone = COALESCE(@streamwright_zone, @@session.time_zone)");
         return result;
     }
 
@@ -209,17 +211,25 @@ record MySqlDialect(boolean isMariaDb) implements Dialect {
         if (!session.query("SELECT @@log_bin AND @@binlog_format = 'STATEMENT'", row -> row.getBoolean(1))
                 .get(0)) {
             session.update("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-            session.update("START TRANSACTION"); // or work that opens no table would leave the level to the next user
         }
     }
 
-    /** Also makes the server reject a value that it would otherwise truncate. */
+    /**
+     * Also makes the server reject a value that it would otherwise truncate. The transaction starts first, so that a driver that
+     * replays it repeats the settings, and so that it uses up a relaxed isolation level even if it opens no table.
+     */
     @Override
     public void begin(Session session) throws SQLException {
+        session.update("START TRANSACTION");
         session.update("SET @streamwright_wait = @@session.wait_timeout, @streamwright_mode = @@session.sql_mode,"
                 + " @streamwright_zone = @@session.time_zone,"
                 + " SESSION sql_mode = CONCAT_WS(',', NULLIF(@@session.sql_mode, ''), 'STRICT_TRANS_TABLES'),"
                 + " SESSION wait_timeout = " + session.timeoutSeconds());
+    }
+
+    @Override
+    public String hasBegun() {
+        return "@streamwright_wait IS NOT NULL";
     }
 
     @Override

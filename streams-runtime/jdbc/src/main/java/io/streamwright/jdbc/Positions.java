@@ -5,22 +5,32 @@ import com.google.common.collect.Iterables;
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
 import io.streamwright.sink.SinkPosition;
 import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * The table with the position of each partition of each sink.
  *
- * <p>Opening a partition and writing to it both raise the row's epoch, and a write must find the epoch and the
+ * <p>Opening a partition and writing to it both change the row's epoch, and a write must find the epoch and the
  * offset that its writer saw last. That one check fences an earlier owner, and notices a database that went back in time,
- * as after a failover to a replica that lagged. The epoch alone would not do, because such a database issues the lost
- * epochs again. Thread-safe.
+ * as after a failover to a replica that lagged.
+ *
+ * <p><b>Rule:</b> a write moves its positions before its records, to a random epoch, and commits only if its last statement still
+ * finds that epoch. An earlier answer proves nothing: a driver may have replayed all or the end of the transaction on another
+ * server since, without comparing the results. No other transaction has that epoch. Thread-safe.
  */
 final class Positions {
     static final String TABLE = "streamwright_positions";
     static final String OF_PARTITION = "topic = ? AND topic_partition = ?";
+
+    /** Leaves room for the openings that raise an epoch. */
+    private static final long MAX_RANDOM_EPOCH = Long.MAX_VALUE / 2;
 
     private final Transactions transactions;
 
@@ -75,14 +85,16 @@ final class Positions {
                         topic)));
     }
 
-    /** Stores a position in the open transaction, and locks it. */
-    static Claim move(Session session, Claim claim, SinkPosition next) throws SQLException {
+    /** Stores a position in the open transaction, and locks it. Takes an empty one only if the partition has none yet. */
+    static Claim move(Session session, Claim claim, Optional<SinkPosition> next) throws SQLException {
         TopicPartition partition = claim.partition();
+        long epoch = ThreadLocalRandom.current().nextLong(MAX_RANDOM_EPOCH);
         int rows = session.update(
-                "UPDATE " + TABLE + " SET epoch = epoch + 1, next_offset = ?, lineage = ? WHERE " + OF_PARTITION
+                "UPDATE " + TABLE + " SET epoch = ?, next_offset = ?, lineage = ? WHERE " + OF_PARTITION
                         + " AND epoch = ? AND COALESCE(next_offset, -1) = ?",
-                next.offset(),
-                next.lineage(),
+                epoch,
+                next.map(SinkPosition::offset).orElse(null),
+                next.map(SinkPosition::lineage).orElse(null),
                 partition.topic(),
                 partition.partition(),
                 claim.epoch(),
@@ -91,7 +103,26 @@ final class Positions {
             throw new ApplicationRecoverableTransactionException("the position of " + partition + " has lost epoch "
                     + claim.epoch() + ": another instance has opened it, or the database has lost commits");
         }
-        return new Claim(partition, claim.epoch() + 1, Optional.of(next));
+        return new Claim(partition, epoch, next);
+    }
+
+    /** Checks in one statement that the open transaction has these results of {@link #move}. Only the commit may follow. */
+    static void confirm(Session session, Collection<Claim> moved) throws SQLException {
+        // A lookup for each row, since a scan would lock other partitions at some isolation levels.
+        String lookup = "SELECT 1 FROM " + TABLE + " WHERE " + OF_PARTITION + " AND epoch = ? AND "
+                + session.dialect().hasBegun();
+        List<Integer> found = session.query(
+                String.join(" UNION ALL ", Collections.nCopies(moved.size(), lookup)),
+                _ -> 1,
+                moved.stream()
+                        .flatMap(claim -> Stream.<Object>of(
+                                claim.partition().topic(), claim.partition().partition(), claim.epoch()))
+                        .toArray());
+        if (found.size() != moved.size()) {
+            throw new ApplicationRecoverableTransactionException("the transaction for "
+                    + moved.stream().map(Claim::partition).toList()
+                    + " no longer has its positions: the driver has reconnected, or the database has rolled it back");
+        }
     }
 
     /** The row of a partition as a writer saw it last. */

@@ -25,6 +25,7 @@ final class SqlErrors {
         add(Kind.UNAVAILABLE, "08001 53 55P03 57014 57P03 58030");
         add(Kind.UNAVAILABLE, "#5 #6 #7 #9 #10 #13 #15");
         add(Kind.UNAVAILABLE, "#1021 #1030 #1037 #1040 #1041 #1114 #1203 #1205 #1226 #1317 #1969 #3024 #3572");
+        add(Kind.UNAVAILABLE, "2200H #167"); // a sequence or an AUTO_INCREMENT column has no number left
         add(Kind.READ_ONLY, "25006 #1290 #1792 #1836");
         add(Kind.CONFLICT, "40 #1020");
         add(Kind.CONNECTION_LOST, "08 25P03 40003 57 #1053 #1927 #4031");
@@ -79,12 +80,9 @@ final class SqlErrors {
         return error instanceof BatchUpdateException && inner instanceof SQLException cause ? cause : error;
     }
 
-    /** Returns the exception that tells the task how to recover. */
+    /** Returns the exception that tells the task how to recover. It never blames a record. */
     static RuntimeException translate(SQLException error) {
-        Kind kind = kindOf(error);
-        return kind == Kind.BAD_RECORD
-                ? new RecordRejectedBySinkException(describe(error), error)
-                : kind.category.exception(describe(error), error);
+        return kindOf(error).category.exception(describe(error), error);
     }
 
     /** Returns the exception for user code that has failed on one record. */
@@ -114,7 +112,8 @@ final class SqlErrors {
         NO_UNIQUE_KEY(ErrorCategory.INVALID_CONFIGURATION),
         SYNTAX(ErrorCategory.INVALID_CONFIGURATION),
         MISCONFIGURED(ErrorCategory.INVALID_CONFIGURATION),
-        BAD_RECORD(ErrorCategory.ABORTABLE);
+        /** A record may be at fault. Unless {@link JdbcWriter} shows that, the database refuses writes for now. */
+        BAD_RECORD(ErrorCategory.PRODUCER_RETRIABLE);
 
         private final ErrorCategory category;
 

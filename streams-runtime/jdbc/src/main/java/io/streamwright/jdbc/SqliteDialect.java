@@ -130,4 +130,20 @@ final class SqliteDialect implements Dialect {
     public boolean hasOneWriter() {
         return true;
     }
+
+    /**
+     * SQLite rolls back by itself after some errors, such as a full disk. The driver does not notice, and each statement then
+     * commits at once. A savepoint begins a transaction unless one is open.
+     */
+    @Override
+    public void begin(Session session) throws SQLException {
+        session.update("SAVEPOINT streamwright");
+    }
+
+    /** A rollback fails if no transaction is open. */
+    @Override
+    public void rollBack(Session session) throws SQLException {
+        begin(session);
+        session.connection().rollback();
+    }
 }

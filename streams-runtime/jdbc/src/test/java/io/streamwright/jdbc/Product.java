@@ -42,7 +42,7 @@ enum Product {
         return postgres;
     }
 
-    private static synchronized LocalMariaDb mariaDb() throws IOException, InterruptedException {
+    static synchronized LocalMariaDb mariaDb() throws IOException, InterruptedException {
         if (mariaDb == null) {
             mariaDb = LocalMariaDb.start(installed("MariaDB", LocalMariaDb.program()));
         }
