@@ -297,7 +297,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that blocks. Each call has a virtual thread of its own.
+     * As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that blocks. Each running call has a thread to itself.
      */
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
             BlockingMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {

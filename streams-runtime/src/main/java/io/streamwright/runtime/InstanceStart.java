@@ -105,7 +105,7 @@ final class InstanceStart {
 
         topics.requireTopicsOfSettings(verified.isShadow());
         if (!verified.isShadow()) { // a shadow writes to no sink
-            new SinkChecks(services, threads.work().blockingCalls()).run();
+            new SinkChecks(services, threads.work().blockingCalls("sink-checks")).run();
         }
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());

@@ -116,7 +116,7 @@ final class SlowCallsTest {
         builder.<String, String>stream(in)
                 .mapValuesBlocking(
                         (key, value) -> {
-                            assertThat(Thread.currentThread().toString()).startsWith("VirtualThread");
+                            assertThat(Thread.currentThread().getName()).startsWith("streamwright-call-score");
                             most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
                             full.countDown();
                             full.await();

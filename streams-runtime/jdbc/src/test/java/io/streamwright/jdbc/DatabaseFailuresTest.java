@@ -19,6 +19,8 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.sink.TransactionalSink;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application whose database fails. It inserts each record into a table without a key, so duplicates show. */
 @Tag("process")
@@ -152,17 +155,59 @@ final class DatabaseFailuresTest {
         assertThat(read("out")).containsExactly("7", "7");
     }
 
-    @Test
-    void sqliteIsFull_otherTasksGoOn_andItContinuesUnaided() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sqliteIsFull_otherTasksGoOn_andItContinuesUnaided(boolean isPooled) throws Exception {
         Sql sql = Product.SQLITE.create(directory);
         sql.execute(TABLE, "CREATE TABLE ballast AS SELECT zeroblob(400000)");
         write(3_000);
-        try (StreamsApp app = start(insert(Database.of(sql.url() + "?max_page_count=105")))) {
+        var pool = new HikariDataSource();
+        pool.setJdbcUrl(sql.url() + "?max_page_count=105");
+        try (pool;
+                StreamsApp app = start(insert(isPooled ? Database.of(pool) : Database.of(pool.getJdbcUrl())))) {
             awaitError(app, ErrorCategory.PRODUCER_RETRIABLE, "SQLITE_FULL", 12);
             assertOthersGoOn(app);
 
             sql.execute("PRAGMA busy_timeout = 60000", "DROP TABLE ballast");
 
+            assertEachRecordOnce(app, sql);
+        }
+    }
+
+    /** SQLite waits in native code, where a virtual thread keeps its carrier. */
+    @Test
+    void sinkAndCallsWaitForALockedSqliteFile_otherBlockingCallsGoOn() throws Exception {
+        Sql sql = new Sql(Product.SQLITE.create(directory).url() + "?busy_timeout=170000");
+        sql.execute(TABLE);
+        log.topics().create(new TopicSpec("other", 1, Map.of()));
+        var waiting = new CountDownLatch(Math.min(50, Runtime.getRuntime().availableProcessors()));
+        var builder = new StreamsBuilder();
+        KStream<String, String> input = builder.stream("in");
+        input.writeTo("db", insert(Database.of(sql.url())));
+        input.mapValuesBlocking(
+                (key, value) -> {
+                    waiting.countDown();
+                    return sql.query("SELECT count(*) FROM t").getFirst();
+                },
+                Async.as("locked"));
+        builder.<String, String>stream("other")
+                .mapValuesBlocking((key, value) -> value, Async.as("unrelated"))
+                .to("out");
+
+        try (StreamsApp app = start(builder)) {
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            try (Connection lock = DriverManager.getConnection(sql.url() + "&transaction_mode=exclusive");
+                    var other =
+                            TopicWriter.open(log, "other", new StringSerializer(), new StringSerializer(), "other")) {
+                lock.setAutoCommit(false);
+                write(50);
+                await().atMost(LONG).until(() -> waiting.getCount() == 0);
+
+                other.write("key", "passes", 0);
+                other.commit();
+
+                await().atMost(LONG).until(() -> read("out").equals(List.of("passes")));
+            }
             assertEachRecordOnce(app, sql);
         }
     }

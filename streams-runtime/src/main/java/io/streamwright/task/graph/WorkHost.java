@@ -222,7 +222,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public Executor blockingCalls() {
-        return task.work().shared().blockingCalls();
+        return task.work().shared().blockingCalls(node.name());
     }
 
     @Override
