@@ -215,6 +215,14 @@ final class TableDescriptions {
                 }
 
                 @Override
+                public @Nullable ValueAndTimestamp<Object> findGiven(
+                        Object key, String store, @Nullable ValueAndTimestamp<Object> row) {
+                    try (var given = lookup.get().openGiven(context, store, row)) {
+                        return given.find(key);
+                    }
+                }
+
+                @Override
                 public boolean isOpenWindow(Object key) {
                     return key instanceof Windowed<?> windowed
                             && aggregations.stream()

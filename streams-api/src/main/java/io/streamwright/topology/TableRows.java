@@ -23,6 +23,10 @@ public interface TableRows {
         @Nullable
         ValueAndTimestamp<Object> find(Object key);
 
+        /** Returns the row that a key would have if one of the stores had a given row for it; null if there would be none. */
+        @Nullable
+        ValueAndTimestamp<Object> findGiven(Object key, String store, @Nullable ValueAndTimestamp<Object> row);
+
         /** Returns whether a key has a window that an aggregation before the table may still update. */
         boolean isOpenWindow(Object key);
 

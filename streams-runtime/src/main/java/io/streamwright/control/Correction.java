@@ -38,7 +38,7 @@ public record Correction(
 
     /** Words what a user must know before an output is corrected. */
     public static String conditions(String output) {
-        return "also replace what other producers have written under the table's keys, unless "
+        return "also replace what other producers have written under keys that the table has or had sent there, unless "
                 + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists output:" + output
                 + ". Kafka Streams sends none";
     }

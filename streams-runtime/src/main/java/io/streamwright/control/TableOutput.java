@@ -28,6 +28,9 @@ public record TableOutput(
         Optional<Obstacle> obstacle,
         boolean isWritten,
         boolean isOutdated) {
+    /** The methods whose operators send nothing for a key without a result. A mapping sends a tombstone, and an outer join has all keys. */
+    private static final Set<String> OMITTING = Set.of("filter", "filterNot", "join", "leftJoin");
+
     public TableOutput {
         stores = ImmutableSortedSet.copyOf(stores);
         buffers = ImmutableSortedSet.copyOf(buffers);
@@ -47,6 +50,16 @@ public record TableOutput(
         return output.endsWith(SinkDefinition.TOPIC_SUFFIX)
                 ? "To get exactly the table's rows, mirror it into an empty database table, with a sink of another name"
                 : "To get exactly the table's rows, write them to a new topic, through a filter or mapping with a new store";
+    }
+
+    /** Returns whether the operator of a method of the DSL can keep keys from an output. */
+    public static boolean omitsKeys(String method) {
+        return OMITTING.contains(method);
+    }
+
+    /** Returns whether its stores can have keys that it has never got. */
+    public boolean mayOmitKeys() {
+        return steps.stream().anyMatch(TableOutput::omitsKeys);
     }
 
     public Set<String> storesAndBuffers() {

@@ -3,6 +3,8 @@ package io.streamwright.savepoint;
 import com.google.common.primitives.Longs;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.log.LogRecord;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the keys whose rows differ between a store and its savepoint, in bounded memory. Confined to one thread. */
 final class KeyDifference {
@@ -18,10 +21,14 @@ final class KeyDifference {
 
     private final DraftDirectory scratch;
 
-    /** Each record has its side as the offset, and the hash of its value. */
+    private final boolean keepsValues;
+
+    /** Each record has its side as the offset. Its value is the hash of the row's, followed by a former value that is kept. */
     private final RecordFile.Writer rows;
 
-    KeyDifference(DraftDirectory scratch) {
+    /** With {@code keepsValues}, the notes have the former values. */
+    KeyDifference(DraftDirectory scratch, boolean keepsValues) {
+        this.keepsValues = keepsValues;
         this.scratch = scratch;
         this.rows = scratch.newFile();
     }
@@ -37,11 +44,18 @@ final class KeyDifference {
     /** Adds a changelog record. Of each key and side, the last one counts. */
     void add(Side side, LogRecord row) {
         if (row.key() != null) {
+            byte[] hash = Longs.toByteArray(StaleKey.hashOf(row.value()));
+            byte[] kept = keepsValues && side == Side.FORMER ? row.value() : null;
             rows.add(new LogRecord(
                     SIDES.indexOf(side),
                     row.timestamp(),
                     row.key(),
-                    Longs.toByteArray(StaleKey.hashOf(row.value())),
+                    kept == null
+                            ? hash
+                            : ByteBuffer.allocate(hash.length + kept.length)
+                                    .put(hash)
+                                    .put(kept)
+                                    .array(),
                     row.headers()));
         }
     }
@@ -65,19 +79,29 @@ final class KeyDifference {
     }
 
     /** The rows of one key. */
-    private static final class Sides {
+    private final class Sides {
         private OptionalLong former = OptionalLong.empty();
+        private byte @Nullable [] formerValue;
         private long saved = StaleKey.hashOf(null);
         private boolean isDoubtful;
         private long timestamp;
         private Header[] headers = LogRecord.NO_HEADERS;
 
         void add(LogRecord row) {
-            long value = Longs.fromByteArray(Objects.requireNonNull(row.value()));
+            byte[] bytes = Objects.requireNonNull(row.value());
+            long value = Longs.fromByteArray(bytes);
             timestamp = Math.max(timestamp, row.timestamp());
-            headers = row.headers();
+            if (formerValue == null) { // a deserializer may need the headers of that value
+                headers = row.headers();
+            }
             switch (SIDES.get((int) row.offset())) {
-                case FORMER -> former = OptionalLong.of(value);
+                case FORMER -> {
+                    former = OptionalLong.of(value);
+                    headers = row.headers();
+                    formerValue = keepsValues && value != StaleKey.hashOf(null)
+                            ? Arrays.copyOfRange(bytes, Long.BYTES, bytes.length)
+                            : null;
+                }
                 case SAVED -> saved = value;
                 case DOUBTFUL -> isDoubtful = true;
             }
@@ -87,7 +111,12 @@ final class KeyDifference {
             long value = former.orElse(StaleKey.hashOf(null));
             return isDoubtful || value != saved
                     ? Optional.of(new StaleKey(
-                            0, key.get(), headers, timestamp, isDoubtful ? former : OptionalLong.of(value)))
+                            0,
+                            key.get(),
+                            headers,
+                            timestamp,
+                            isDoubtful ? former : OptionalLong.of(value),
+                            formerValue))
                     : Optional.empty();
         }
     }

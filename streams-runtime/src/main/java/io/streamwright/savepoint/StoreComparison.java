@@ -45,7 +45,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
                 .isPresent();
         Side ofSaved = isWhole && !isRebuilt ? Side.SAVED : Side.DOUBTFUL;
         Side ofFormer = isRebuilt ? Side.DOUBTFUL : Side.FORMER;
-        var keys = new KeyDifference(scratch);
+        var keys = new KeyDifference(scratch, needsValues(name));
         for (int number : partitions) {
             changelog
                     .flatMap(topic -> topic.partition(number))
@@ -60,6 +60,12 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
             }
         }
         return keys.finish();
+    }
+
+    /** Behind a filter or join, only the former value shows whether an output has got the row. */
+    private boolean needsValues(String store) {
+        return plan.inventory.deployment().outputs().orElse(Map.of()).values().stream()
+                .anyMatch(output -> output.mayOmitKeys() && output.stores().contains(store));
     }
 
     /**
@@ -118,7 +124,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
 
     /** Returns the notes of all keys in a partition. */
     RecordFile keysIn(TopicPartition changelog) {
-        var keys = new KeyDifference(scratch);
+        var keys = new KeyDifference(scratch, /* keepsValues= */ false);
         scan(changelog, 0, row -> keys.add(Side.DOUBTFUL, row));
         return keys.finish();
     }

@@ -139,8 +139,13 @@ public final class RowEdits {
     }
 
     public static @Nullable Object valueIn(StateStore table, byte @Nullable [] value) {
+        return value == null ? null : valueIn(table, value, 0, LogRecord.NO_HEADERS);
+    }
+
+    /** Deserializes the value of a changelog record. */
+    public static @Nullable Object valueIn(StateStore table, byte[] value, long timestamp, Header[] headers) {
         StoreSerdes<?, ?> serdes = ((TypedStore<?, ?>) table).binding().serdes();
-        return value == null ? null : serdes.valueIn(serdes.layout().encode(value, 0, LogRecord.NO_HEADERS));
+        return serdes.valueIn(serdes.layout().encode(value, timestamp, headers));
     }
 
     /** Deserializes an edit for its store. Returns nothing if it deletes a row that is gone already, or its window has expired. */

@@ -91,13 +91,10 @@ public final class CorrectionFeed {
     }
 
     private void announce(String output) {
-        String text = "output " + output + " gets corrections once the application has caught up. They "
-                + Correction.conditions(output);
-        if (Objects.requireNonNull(paths.get(output)).mayOmitKeys()) {
-            LOG.warn("{}. Keys that a filter or join without a store keeps from it can get tombstones too", text);
-        } else {
-            LOG.info("{}", text);
-        }
+        LOG.info(
+                "output {} gets corrections once the application has caught up. They {}",
+                output,
+                Correction.conditions(output));
     }
 
     /** The output gets its warning when the corrections end. */
@@ -147,7 +144,7 @@ public final class CorrectionFeed {
         if (current.isEmpty()) {
             return KeyBatch.END;
         }
-        return KeyBatch.read(log, part.correction, part.partition, offset)
+        return KeyBatch.read(log, part.correction, part.partition, offset, part.path.mayOmitKeys())
                 .map(keys -> {
                     long maxAgeMs = AgeLimits.maxAgeMs(settingsOf(part.output));
                     long nowMs = writer.clock().nowMs();

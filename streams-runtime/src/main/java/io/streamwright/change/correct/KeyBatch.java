@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The next keys of a {@link Correction} for one task, in the order of their offsets.
@@ -32,8 +33,9 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
     private static final long MAX_HEAP_BYTES = HeapShare.CORRECTED_KEYS_OF_A_TASK.bytes();
     private static final int KEY_OVERHEAD_BYTES = 100;
 
-    /** Reads a batch, and blocks meanwhile. Returns nothing if its keys were deleted. */
-    static Optional<KeyBatch> read(LogClient log, Correction correction, int partition, long fromOffset) {
+    /** Reads a batch, and blocks meanwhile. Returns nothing if its keys were deleted. Keeps the values only if asked to. */
+    static Optional<KeyBatch> read(
+            LogClient log, Correction correction, int partition, long fromOffset, boolean keepsValues) {
         Correction.Range range = Objects.requireNonNull(correction.ranges().get(partition));
         TopicPartition source = correction.keysOf(partition);
         boolean isNoted = correction.kind() == Correction.Kind.NOTED;
@@ -52,12 +54,17 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
         var nextOffset = new AtomicLong();
         boolean isLast = CommittedScan.scan(log, source, startOffset, endOffset, record -> {
             if (record.key() != null && record.offset() < endOffset) {
-                if (keys.remove(Bytes.wrap(record.key())) == null) {
-                    heapBytes.addAndGet(KEY_OVERHEAD_BYTES + RecordBytes.payload(record.key(), null, record.headers()));
-                }
-                // The outputs have had the deletions within the range.
-                if (record.value() != null || record.offset() >= range.endOffset()) {
-                    keys.put(Bytes.wrap(record.key()), isNoted ? StaleKey.ofNote(record) : StaleKey.ofRow(record));
+                var id = Bytes.wrap(record.key());
+                boolean isInRange = record.offset() < range.endOffset();
+                StaleKey key = isNoted ? StaleKey.ofNote(record) : StaleKey.ofRow(record, isInRange, keepsValues);
+                // A record behind the range says less about the output than one within it.
+                if (isInRange || !keys.containsKey(id)) {
+                    heapBytes.addAndGet(-heapBytesOf(keys.remove(id)));
+                    // The outputs have had the deletions within the range.
+                    if (record.value() != null || !isInRange) {
+                        keys.put(id, key);
+                        heapBytes.addAndGet(heapBytesOf(key));
+                    }
                 }
             }
             nextOffset.set(record.offset() + 1);
@@ -65,6 +72,10 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
         });
         return Optional.of(new KeyBatch(
                 List.copyOf(keys.values()), isLast ? OptionalLong.empty() : OptionalLong.of(nextOffset.get()), false));
+    }
+
+    private static long heapBytesOf(@Nullable StaleKey key) {
+        return key == null ? 0 : KEY_OVERHEAD_BYTES + RecordBytes.payload(key.key(), key.value(), key.headers());
     }
 
     KeyBatch withTimestamps(LongUnaryOperator change) {
@@ -75,7 +86,8 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
                                 key.key(),
                                 key.headers(),
                                 change.applyAsLong(key.timestamp()),
-                                key.formerValue()))
+                                key.formerHash(),
+                                key.value()))
                         .toList(),
                 nextOffset,
                 isLost);

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import io.streamwright.control.TableOutput;
 import io.streamwright.control.TableOutput.Obstacle;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param streams the {@code toStream} operators that reach the output; only one unless there is an obstacle
  * @param sink the node that writes it
  * @param tables the operators from those streams back to the nearest stores of rows
+ * @param mayOmitKeys whether a filter or join without a store lies in between, so that the stores can have keys that the output has never got
  * @param obstacle why it gets no corrections
  * @param obstacleToMending why it cannot be mended either
  */
@@ -41,6 +43,7 @@ public record OutputPath(
         List<TableOperator> streams,
         String sink,
         List<TableOperator> tables,
+        boolean mayOmitKeys,
         Optional<Obstacle> obstacle,
         Optional<Obstacle> obstacleToMending) {
     /** The stream operators that keep the key and no state, so that they turn a table into a table. */
@@ -75,6 +78,10 @@ public record OutputPath(
                     own,
                     sink.name(),
                     tables,
+                    tables.stream()
+                            .filter(OutputPath::isComputed)
+                            .flatMap(table -> methodsOf(table.node(), topology))
+                            .anyMatch(TableOutput::omitsKeys),
                     hasPartitioner
                             ? Optional.of(Obstacle.ROUTED)
                             : ofTopic.or(() -> obstacleBefore(
@@ -175,9 +182,13 @@ public record OutputPath(
 
     private static boolean hasRowMethod(String node, Blueprint topology) {
         return topology.tables().ofNode(node) == null
-                && topology.subTopologies().stream()
-                        .flatMap(part -> Stream.ofNullable(part.callSites().get(node)))
-                        .anyMatch(site -> ROW_METHODS.contains(site.method()));
+                && methodsOf(node, topology).anyMatch(ROW_METHODS::contains);
+    }
+
+    private static Stream<String> methodsOf(String node, Blueprint topology) {
+        return topology.subTopologies().stream()
+                .flatMap(part -> Stream.ofNullable(part.callSites().get(node)))
+                .map(site -> site.method());
     }
 
     /** Returns the nodes that a row passes from behind the stream up to the sink, if the output can be mended. */
@@ -209,10 +220,13 @@ public record OutputPath(
         return obstacle.equals(Optional.of(Obstacle.DATABASE));
     }
 
-    /** Returns whether the output may lack keys that its stores have, as behind a filter or join without a store. */
-    public boolean mayOmitKeys() {
-        return tables.stream()
-                .anyMatch(table -> table.isDerived() && table.store().isEmpty());
+    /** Returns whether an operator without a store computes the output's rows. */
+    public boolean hasComputedRows() {
+        return tables.stream().anyMatch(OutputPath::isComputed);
+    }
+
+    private static boolean isComputed(TableOperator table) {
+        return table.isDerived() && table.store().isEmpty();
     }
 
     public Set<String> stores() {

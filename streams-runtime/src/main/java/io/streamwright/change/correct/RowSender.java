@@ -10,6 +10,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.graph.NodeCalls;
@@ -27,7 +28,15 @@ import java.util.Set;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the present rows of keys to one output. No update may be cached. Confined to the task's thread. */
+/**
+ * Sends the present rows of keys to one output. No update may be cached.
+ *
+ * <p><b>Rule: a tombstone needs proof that the output has got a row of that key from this table</b>, since another producer may use the
+ * key. That a store has had the key is proof, unless a filter or join without a store follows. Those must then yield a row from the store's
+ * former one. If they yield none, the key gets nothing, and the output is left to a mend unless that former row alone has decided.
+ *
+ * <p>Confined to the task's thread.
+ */
 final class RowSender implements AutoCloseable {
     private final Part part;
     private final TaskContext task;
@@ -57,7 +66,7 @@ final class RowSender implements AutoCloseable {
         this.keyStores = stores.contains(former) ? List.of(former) : List.copyOf(stores);
         this.isOnlyStore = stores.equals(Set.of(former))
                 && part.path().buffers().isEmpty()
-                && !part.path().mayOmitKeys();
+                && !part.path().hasComputedRows();
     }
 
     /** Handles a key as one unit of work. */
@@ -67,7 +76,9 @@ final class RowSender implements AutoCloseable {
                 stream.node(),
                 List.of(part.output(), Bytes.wrap(stale.key())),
                 new HeldResult(stale.key(), stale.key(), null, timestamp, stale.headers(), Optional.empty()),
-                () -> keyOf(stale).filter(key -> !isAsBefore(key, stale)).ifPresent(key -> send(key, timestamp)));
+                () -> keyOf(stale)
+                        .filter(key -> !isAsBefore(key, stale))
+                        .ifPresent(key -> send(key, stale, timestamp)));
         if (!isDone) {
             leaveOut("an exception handler has skipped some");
         }
@@ -102,12 +113,12 @@ final class RowSender implements AutoCloseable {
     /** The output then has the right row: either the former one, or an update since. */
     private boolean isAsBefore(Object key, StaleKey stale) {
         return isOnlyStore
-                && stale.formerValue()
+                && stale.formerHash()
                         .equals(OptionalLong.of(
                                 StaleKey.hashOf(rowIn(keyStores.get(0), key).serializedValue())));
     }
 
-    private void send(Object key, long timestamp) {
+    private void send(Object key, StaleKey stale, long timestamp) {
         if (stores.stream().anyMatch(store -> mayHaveExpired(store, key))) {
             leaveOut("some windows of " + stores
                     + " have closed and left their store, so it has only their repeated results");
@@ -115,7 +126,9 @@ final class RowSender implements AutoCloseable {
         }
         ValueAndTimestamp<Object> row = rows.find(key);
         if (row == null) {
-            nodes.delete(part.path().sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
+            if (!part.path().mayOmitKeys() || hadRow(key, stale)) {
+                nodes.delete(part.path().sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
+            }
         } else if (part.correction().kind() != Correction.Kind.REPLACED
                 || !stores.stream().allMatch(store -> rowIn(store, key).exists())) {
             nodes.deliver(
@@ -123,6 +136,37 @@ final class RowSender implements AutoCloseable {
                     new Record<@Nullable Object, @Nullable Object>(
                             key, row.value(), Math.max(timestamp, row.timestamp())));
         }
+    }
+
+    /** Returns whether the operators yield a row from the former row of a key. */
+    private boolean hadRow(Object key, StaleKey stale) {
+        String former = part.correction().store();
+        boolean hasOneInput = stores.size() == 1 && part.path().buffers().isEmpty();
+        String doubt =
+                "it may have rows of former keys of store " + former + ", but another producer may have written those";
+        if (!stores.contains(former) && !hasOneInput) {
+            leaveOut(doubt); // it is unknown which store has taken its place
+            return false;
+        }
+        String name = keyStores.getFirst();
+        StateStore store = task.stores().store(name);
+        try {
+            Object value = stale.value() == null
+                    ? null
+                    : RowEdits.valueIn(store, stale.value(), stale.timestamp(), stale.headers());
+            if (rows.findGiven(key, name, ValueAndTimestamp.make(value, stale.timestamp())) != null) {
+                return true;
+            }
+        } catch (RuntimeException failure) { // the row may be the reason for the restore or rebuild
+            nodes.classify(stream.node(), failure);
+            leaveOut("a former row of store " + former + " cannot be processed (" + Causes.message(failure) + ")");
+            return false;
+        }
+        // The last changelog record of a versioned store need not be its latest version.
+        if (!hasOneInput || !stale.hasFormerRow() || store instanceof VersionedKeyValueStore<?, ?>) {
+            leaveOut(doubt);
+        }
+        return false;
     }
 
     /** An output keeps the windows that a store has dropped for their age. */

@@ -13,6 +13,7 @@ import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
 import io.streamwright.control.OutputTopic;
 import io.streamwright.control.RecordedFill;
+import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
 import io.streamwright.topology.Flow;
@@ -213,7 +214,7 @@ final class OutputCheck {
         if (removed.isEmpty() || added.isEmpty()) {
             // A restore under a new id leaves no outputs recorded either, but has named those of its stores.
             boolean isUntold = writers.isEmpty() ? hasConsumedInput(path) : InputReaders.areOfEarlierRelease(writers);
-            if (isUntold && path.mayOmitKeys()) {
+            if (isUntold && path.hasComputedRows()) {
                 warn(name); // unmarked, since most such starts change no code
             }
             return Optional.of(now);
@@ -408,6 +409,7 @@ final class OutputCheck {
                 isOwn && path.stores().stream().map(before.stores()::get).allMatch(OutputCheck::isInUse);
         boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
                 && path.obstacle().isEmpty()
+                && canTellOwnRows(name, path, store)
                 && (isOwn ? Set.of(store) : path.stores())
                         .stream()
                                 .map(next.stores()::get)
@@ -423,6 +425,30 @@ final class OutputCheck {
             outdate(name);
         }
         return canTake;
+    }
+
+    /**
+     * Returns whether the present operators can tell which former rows of a store an output has got. Behind a filter or join, they must be
+     * the former operators, and read values of the same type.
+     */
+    private boolean canTellOwnRows(String name, OutputPath path, String store) {
+        TableOutput former = before.outputs().orElse(Map.of()).get(name);
+        if (former == null || !(former.mayOmitKeys() || path.mayOmitKeys())) {
+            return true;
+        }
+        TableOutput now = descriptions.of(path);
+        return former.steps().equals(now.steps())
+                && (former.stores().equals(now.stores()) || former.operators().equals(now.operators()))
+                && Stream.ofNullable(before.stores().get(store))
+                        .map(OutputCheck::valueTypeOf)
+                        .allMatch(type -> path.stores().stream()
+                                .map(next.stores()::get)
+                                .anyMatch(present ->
+                                        present != null && valueTypeOf(present).equals(type)));
+    }
+
+    private static String valueTypeOf(StateDescription store) {
+        return store.serdes().type(RecordedSerdes.valueField(""));
     }
 
     private boolean lacksEarlierRows(TableOperator table) {

@@ -14,6 +14,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.TimeOrderedBuffer;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,8 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     private interface Opening<K extends @Nullable Object, V> {
-        Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment);
+        /** {@code given} has the views that stand in for some stores, by their names. */
+        Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment, Map<String, Rows<?, ?>> given);
     }
 
     /**
@@ -114,7 +116,12 @@ public final class TableLookup<K extends @Nullable Object, V> {
      */
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
             String storeName, UnforwardedUpdates unforwarded, OptionalLong timeToLiveMs) {
-        return new TableLookup<>(Set.of(storeName), (context, moment) -> {
+        return new TableLookup<>(Set.of(storeName), (context, moment, given) -> {
+            @SuppressWarnings("unchecked") // it has the rows of that store
+            var standIn = (Rows<K, V>) given.get(storeName);
+            if (standIn != null) {
+                return standIn;
+            }
             StateStore store = TableStores.upstream(context, storeName);
             return switch (moment) {
                 case NEWEST -> new InStore<K, V>(store, context, timeToLiveMs);
@@ -128,8 +135,8 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * result has been emitted; stream-table joins find all windows.
      */
     public TableLookup<K, V> emittedOnClose(WindowedTable table, UnforwardedUpdates unforwarded) {
-        return new TableLookup<>(stores, (context, moment) -> {
-            Rows<K, V> rows = opening.open(context, moment);
+        return new TableLookup<>(stores, (context, moment, given) -> {
+            Rows<K, V> rows = opening.open(context, moment, given);
             StateStore store = TableStores.upstream(context, table.store());
             long afterEndMs = table.closing().includesEnd() ? 1 : 0;
             Rows<K, V> emitted = key -> key instanceof Windowed<?> windowed
@@ -144,8 +151,8 @@ public final class TableLookup<K extends @Nullable Object, V> {
 
     /** Returns the lookup for a row-by-row transformation of this table. */
     public <VOut> TableLookup<K, VOut> through(RowOperation<K, V, VOut> operation) {
-        return new TableLookup<>(Sets.union(stores, operation.stores()), (context, moment) -> {
-            return new Made<K, V, VOut>(opening.open(context, moment), operation.open(context));
+        return new TableLookup<>(Sets.union(stores, operation.stores()), (context, moment, given) -> {
+            return new Made<K, V, VOut>(opening.open(context, moment, given), operation.open(context));
         });
     }
 
@@ -156,11 +163,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * @param buffer the store name of the suppression buffer
      */
     public TableLookup<K, V> unforwardedIn(String buffer) {
-        return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, moment) -> {
+        return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, moment, given) -> {
             @SuppressWarnings("unchecked") // the buffer was built for this table
             var waiting = (TimeOrderedBuffer<K, V>) TableStores.upstream(context, buffer);
             // Cached updates have not reached the buffer yet, so they are hidden for either Moment.
-            Rows<K, V> rows = opening.open(context, Moment.FORWARDED);
+            Rows<K, V> rows = opening.open(context, Moment.FORWARDED, given);
             Rows<K, V> finding = key -> {
                 TimeOrderedBuffer.Waiting<V> row = waiting.waiting(key);
                 return row == null ? rows.find(key) : ValueAndTimestamp.make(row.forwarded(), UNKNOWN_MS);
@@ -174,9 +181,9 @@ public final class TableLookup<K extends @Nullable Object, V> {
             TableLookup<K, VOther> other,
             JoinType type,
             ValueJoiner<@Nullable V, @Nullable VOther, @Nullable VOut> joiner) {
-        return new TableLookup<>(Sets.union(stores, other.stores), (context, moment) -> {
-            Rows<K, V> leftRows = opening.open(context, moment);
-            Rows<K, VOther> rightRows = other.opening.open(context, moment);
+        return new TableLookup<>(Sets.union(stores, other.stores), (context, moment, given) -> {
+            Rows<K, V> leftRows = opening.open(context, moment, given);
+            Rows<K, VOther> rightRows = other.opening.open(context, moment, given);
             Rows<K, VOut> finding = key -> {
                 ValueAndTimestamp<V> left = leftRows.find(key);
                 ValueAndTimestamp<VOther> right = rightRows.find(key);
@@ -267,6 +274,12 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * @param moment whether the view returns the last written or the last forwarded value while an update is cached
      */
     public Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment) {
-        return opening.open(context, moment);
+        return opening.open(context, moment, Map.of());
+    }
+
+    /** Opens a view in which one of the {@link #stores()} has a given row for each key. Null stands for none. */
+    public Rows<K, V> openGiven(ProcessorContext<?, ?> context, String store, @Nullable ValueAndTimestamp<Object> row) {
+        Rows<Object, Object> given = _ -> row;
+        return opening.open(context, Moment.FORWARDED, Map.of(store, given));
     }
 }
