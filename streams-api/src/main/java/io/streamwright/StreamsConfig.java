@@ -347,7 +347,6 @@ public class StreamsConfig extends AbstractConfig {
      *   <li>A processor catches an exception of {@code forward}: the task continues.
      *   <li>A serializer fails in a sink behind a processor: the processing handler is asked after the production handler.
      *   <li>A processor forwards through the context of another: the record goes to its own children.
-     *   <li>A processor forwards in {@code close()}: the record is dropped.
      *   <li>{@code state.dir} is unusable, and all stores are in memory: the instance runs as a dynamic member of its group.
      *   <li>{@code state.dir} is unset, and the home directory is not writable: the state goes to {@code streamwright-<user>/state} in
      *       {@code java.io.tmpdir}.

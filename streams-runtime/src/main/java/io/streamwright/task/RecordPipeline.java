@@ -107,6 +107,9 @@ final class RecordPipeline implements TransactionParticipant {
     /** Whether no commit of the chosen start offsets has succeeded yet. */
     private boolean lacksStart;
 
+    /** Whether the next commit is the task's last, and closes the users' processors. */
+    private boolean finishesAtCommit;
+
     RecordPipeline(
             TaskContext context,
             ProcessorGraph graph,
@@ -375,9 +378,30 @@ final class RecordPipeline implements TransactionParticipant {
         return commitsStart || hasInitWrites || time.hasMovedOffsets();
     }
 
+    /** Returns whether a closing task should close processors within a transaction. */
+    boolean mayFinish() {
+        return graph.hasUserProcessors() && orders.allowsLastOutput();
+    }
+
+    /** Closes the users' processors in an empty transaction, and returns whether they have done anything to commit. */
+    boolean finish() {
+        long effects = context.cursor().effects();
+        flush(graph::finish);
+        return context.cursor().effects() != effects;
+    }
+
+    /** Makes the next commit close the users' processors, once they have got all that it emits. */
+    void finishAtCommit() {
+        finishesAtCommit = true;
+    }
+
     @Override
     public void emitPending() {
         flush(() -> time.advance(graph::advanceTime, graph::emitPending, punctuations::inPass));
+        if (finishesAtCommit) {
+            finishesAtCommit = false;
+            flush(graph::finish);
+        }
         if (steps != null) {
             steps.work.beforeCommit(context);
         }
@@ -487,6 +511,7 @@ final class RecordPipeline implements TransactionParticipant {
     public void rewind(Map<TopicPartition, OffsetAndMetadata> committed) {
         context.cursor().moveTo(null); // the processors have closed
         feeds.close(); // restoration has finished
+        finishesAtCommit = false;
         context.rollback().rewound();
         lacksStart = offsets.rewind(committed, graph::init);
         commitsStart = lacksStart;

@@ -92,6 +92,7 @@ public final class Task {
 
     private long closingSinceMs = NEVER;
     private boolean hasTriedLastCommit;
+    private boolean hasFinishedProcessors;
     private BooleanSupplier awaitsRewind = () -> false;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
@@ -472,7 +473,7 @@ public final class Task {
             hasTriedLastCommit = true; // a rewind makes it necessary again
             transaction.open(nowMs);
         }
-        if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
+        if (phase == TaskPhase.CLOSING && transaction.isReady() && finishProcessors(nowMs)) {
             transaction.commit(nowMs);
         } else {
             if (pipeline.lacksStart()) {
@@ -484,6 +485,23 @@ public final class Task {
             drop();
         }
         return true;
+    }
+
+    /**
+     * Arranges that what processors do in {@code close()} belongs to the last transaction, and returns whether that needs a commit.
+     * It happens once: after an abort, the new processors hold nothing.
+     */
+    private boolean finishProcessors(long nowMs) {
+        if (hasFinishedProcessors || !pipeline.mayFinish()) {
+            return transaction.isOpen();
+        }
+        hasFinishedProcessors = true;
+        pipeline.finishAtCommit();
+        if (transaction.isOpen()) {
+            return true;
+        }
+        transaction.open(nowMs);
+        return pipeline.finish(); // an idle task does not wait for the log without need
     }
 
     /**

@@ -112,6 +112,11 @@ final class TaskOrders implements OffsetKeeper {
         return refresh == null;
     }
 
+    /** Returns whether closing processors may send results. At the cut of a switch, the shadow will send those itself. */
+    boolean allowsLastOutput() {
+        return areKnown() && !holds(Hold.EVENT_TIME);
+    }
+
     boolean holds(Hold hold) {
         return applied.holds(hold) || (restriction != null && (hold == Hold.REPLAYS || hold == Hold.WALL_CLOCK));
     }

@@ -167,7 +167,7 @@ class HostileUserCodeTest {
         }
 
         assertThat(failures).hasValueGreaterThan(1);
-        assertThat(counts("app-counts-changelog")).doesNotContain("total=1", "total=2");
+        assertThat(counts("app-counts-changelog")).containsExactlyInAnyOrder("a=1", "b=1", "total=2");
     }
 
     @Test

@@ -26,6 +26,9 @@ public interface Processor<
     /** Processes one record. The processor owns the record for the duration of the call and may forward it. */
     void process(Record<KIn, VIn> record);
 
-    /** Releases the processor's resources, other than its stores. Called once; it cannot forward records. */
+    /**
+     * Releases the processor's resources, other than its stores. Called once. When the task stops or moves cleanly, what it forwards
+     * or writes here commits with the task's last input, and an exception aborts that transaction. After a failure, all that is dropped.
+     */
     default void close() {}
 }

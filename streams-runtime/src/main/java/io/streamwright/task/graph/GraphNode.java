@@ -1,11 +1,13 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.BusyTimer;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
+import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.time.NodeTime;
@@ -208,6 +210,13 @@ public abstract class GraphNode {
 
     /** Loads the cached table updates for the keys with these hashes into the CPU cache. */
     void prefetchCache(int[] keyHashes) {}
+
+    /** Closes a user's processor while it may still forward and write. */
+    void finish() {}
+
+    final StreamsException failureToClose(TaskId task, Throwable cause) {
+        return new StreamsException("processor " + name + " of task " + task + " failed to close", cause);
+    }
 
     /** Releases the running processor. Does nothing if the node is not initialized. */
     abstract void close();

@@ -57,6 +57,8 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The context passed to one processor.
@@ -69,6 +71,8 @@ public final class NodeContext extends TaskWideContext
                 OriginContext,
                 CacheAccounting,
                 OperatorNotes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
     private final GraphNode node;
     private final RecordFaults faults;
@@ -154,7 +158,7 @@ public final class NodeContext extends TaskWideContext
         table = null;
     }
 
-    /** Runs the processor's {@code close}. */
+    /** Runs the processor's {@code close} outside a transaction. */
     void close(Runnable processor) {
         release();
         isClosing = true;
@@ -311,12 +315,19 @@ public final class NodeContext extends TaskWideContext
     }
 
     /**
-     * In Kafka Streams a task's processors share one context, which acts for the one that is running. It also accepts
-     * records from a closing processor, but no transaction is left for those.
+     * In Kafka Streams a task's processors share one context, which acts for the one that is running. A processor that closes outside a
+     * transaction cannot tell that from a clean stop, so its records are dropped without an exception.
      */
     private void forwardOutOfTurn(Record<?, ?> record, @Nullable String childName) {
         if (isClosing) {
-            tolerate(new IllegalStateException(outOfTurn().getMessage() + "; what it forwards in close() is lost"));
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "task {} drops what processor {} forwards in close(), because it cannot commit now. Input that was committed"
+                                + " before is not processed again, so keep waiting records in a store",
+                        taskId(),
+                        node.name());
+            }
         } else if (task.cursor().node() instanceof ProcessorStep running
                 && !running.time().isBuiltIn()) {
             tolerate(outOfTurn());
@@ -335,7 +346,7 @@ public final class NodeContext extends TaskWideContext
 
     private IllegalStateException outOfTurn() {
         return new IllegalStateException("processor " + node.name()
-                + " may forward only while it processes a record, runs a punctuation or emits for a commit");
+                + " may forward only while it processes a record, runs a punctuation, emits for a commit or closes");
     }
 
     @Override

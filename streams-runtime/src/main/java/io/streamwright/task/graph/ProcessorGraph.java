@@ -170,6 +170,27 @@ public final class ProcessorGraph {
         nodes.values().forEach(node -> node.prefetchCache(keyHashes));
     }
 
+    /**
+     * Closes the users' processors within the open transaction, parents first, so that what they forward and write commits with it.
+     * A write to a table can reach a processor that is closed already. A new instance then takes it, and is closed in a second round.
+     */
+    public void finish() {
+        task.punctuations().keepDueTimes();
+        for (int round = 0; round < 2; round++) {
+            for (GraphNode node : nodes.values()) {
+                task.cursor().enterWithoutRecord(task.workTimeMs());
+                node.emitPending();
+                node.finish();
+                tables.forwardAll();
+            }
+        }
+    }
+
+    /** Returns whether it has a processor that is no operator of the DSL. */
+    public boolean hasUserProcessors() {
+        return nodes.values().stream().anyMatch(node -> !node.time().isBuiltIn());
+    }
+
     /** Closes all processors, then throws the first failure with the others suppressed. */
     public void close() {
         tables.close();
@@ -178,10 +199,7 @@ public final class ProcessorGraph {
             try {
                 node.close();
             } catch (Throwable e) {
-                StreamsException named = new StreamsException(
-                        "processor " + node.name() + " of task "
-                                + task.environment().taskId() + " failed to close",
-                        e);
+                StreamsException named = node.failureToClose(task.environment().taskId(), e);
                 if (failure == null) {
                     failure = named;
                 } else {

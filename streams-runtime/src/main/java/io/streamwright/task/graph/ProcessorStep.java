@@ -20,6 +20,7 @@ import io.streamwright.topology.ValueStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -68,6 +69,9 @@ final class ProcessorStep extends GraphNode {
     private final List<EmitOnCommit> decorated = new ArrayList<>();
 
     private boolean hasWarnedOfPunctuations;
+
+    /** Whether the processor was closed within the open transaction. */
+    private boolean isFinished;
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
@@ -269,18 +273,54 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
+    void finish() {
+        if (time().isBuiltIn() || running == null) {
+            return;
+        }
+        var closing = Objects.requireNonNull(detach());
+        isFinished = true;
+        task.cursor().enterWithoutRecord(task.workTimeMs());
+        task.cursor().moveTo(this);
+        try {
+            closing.close();
+        } catch (Throwable e) {
+            if (e instanceof RecordFault downstream) {
+                faults.unprocessed(task.faultContext(this), null, downstream);
+            }
+            faults.check();
+            throw failureToClose(context.taskId(), e);
+        }
+        faults.check();
+        task.punctuations().cancelAll(this);
+        task.cursor().moveTo(null);
+    }
+
+    @Override
     void close() {
-        var closing = running;
+        var closing = detach();
+        if (closing != null) {
+            context.close(closing::close);
+        } else if (isFinished) {
+            context.release();
+        }
+        isFinished = false;
+    }
+
+    private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> detach() {
+        var detached = running;
         running = null;
         holder = null;
         saveFields = null;
         decorated.clear();
-        if (closing != null) {
-            context.close(closing::close);
-        }
+        return detached;
     }
 
     private Processor<@Nullable Object, @Nullable Object, Object, Object> run() {
+        if (running == null && isFinished) { // a later processor has written to a table before this one
+            close();
+            init();
+            task.cursor().moveTo(this);
+        }
         if (running == null) {
             throw new IllegalStateException("processor " + name() + " is not initialized");
         }

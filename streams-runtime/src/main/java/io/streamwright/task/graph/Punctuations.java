@@ -78,6 +78,9 @@ public final class Punctuations implements TransactionalState {
 
     private long steps;
 
+    /** Whether the processors are closing, so that a cancellation ends no series. */
+    private boolean keepsDueTimes;
+
     /**
      * Adds a schedule.
      *
@@ -114,7 +117,7 @@ public final class Punctuations implements TransactionalState {
     }
 
     private void end(Series ended) {
-        if (series.remove(ended.cadence, ended)) {
+        if (!keepsDueTimes && series.remove(ended.cadence, ended)) {
             openDueTimes.put(ended.name, UNKNOWN);
         }
     }
@@ -124,6 +127,11 @@ public final class Punctuations implements TransactionalState {
             case STREAM_TIME -> streamTime;
             case WALL_CLOCK_TIME -> wallClock;
         };
+    }
+
+    /** Lets the open transaction commit the due times of the schedules that closing processors cancel. */
+    void keepDueTimes() {
+        keepsDueTimes = true;
     }
 
     /** Forgets the schedules of one processor, which is closing. */
@@ -215,6 +223,7 @@ public final class Punctuations implements TransactionalState {
     /** The schedules themselves end when their processors close, and {@link #restore} recreates them. */
     @Override
     public void rewound() {
+        keepsDueTimes = false;
         series.clear();
         openDueTimes.clear();
         sealedDueTimes = Map.of();
