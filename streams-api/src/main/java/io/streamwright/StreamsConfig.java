@@ -344,7 +344,6 @@ public class StreamsConfig extends AbstractConfig {
      *       {@code exactly_once_v2}, a shorter timeout is always an error.
      *   <li>A {@code transformValues} without a store gives another old value than it had forwarded: that value is forwarded, and aggregates
      *       may be wrong.
-     *   <li>A processor catches an exception of {@code forward}: the task continues.
      *   <li>A serializer fails in a sink behind a processor: the processing handler is asked after the production handler.
      *   <li>A processor forwards through the context of another: the record goes to its own children.
      *   <li>{@code state.dir} is unusable, and all stores are in memory: the instance runs as a dynamic member of its group.

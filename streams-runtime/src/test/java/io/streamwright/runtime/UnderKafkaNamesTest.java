@@ -30,8 +30,6 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.processor.TaskId;
-import io.streamwright.processor.api.ContextualFixedKeyProcessor;
-import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.QueryableStoreTypes;
@@ -402,29 +400,6 @@ final class UnderKafkaNamesTest {
                 .isSameAs(exception);
         assertThat(((StreamsException) handled.get(0)).taskId()).contains(new TaskId(0, 0));
         assertThat(handled.get(1)).isSameAs(error);
-    }
-
-    @Test
-    void caughtFailureHasPassedAStatefulOperator_stillFailsTheTask(@TempDir Path directory) {
-        builder.<String, String>stream("in")
-                .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
-                    @Override
-                    public void process(FixedKeyRecord<String, String> record) {
-                        assertThatThrownBy(() -> context().forward(record)).isInstanceOf(StreamsException.class);
-                    }
-                })
-                .groupByKey()
-                .count()
-                .toStream()
-                .foreach((key, count) -> {
-                    throw new ArithmeticException();
-                });
-        try (var harness = withInput(directory);
-                StreamsApp app = harness.app(builder.build(), harness.settings("statestore.cache.max.bytes", "0"))) {
-            app.start();
-
-            assertThat(AppHarness.awaitFailure(app)).hasCauseInstanceOf(ArithmeticException.class);
-        }
     }
 
     @Test

@@ -14,7 +14,9 @@ import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.To;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
@@ -195,6 +197,32 @@ final class AsOnKafkaStreamsTest {
                 .to("out");
 
         assertThat(run()).map(TestRecord::key).containsExactly("NumberFormatException");
+    }
+
+    @Test
+    void processorCatchesAFailureBehindAnUncachedReduce_eachAttemptCounts() {
+        settings.put("statestore.cache.max.bytes", 0);
+        builder.<String, String>stream("in")
+                .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
+                    @Override
+                    public void process(FixedKeyRecord<String, String> record) {
+                        for (String value : List.of("a", "b", "c")) {
+                            try {
+                                context().forward(record.withValue(value));
+                            } catch (StreamsException e) {
+                                seen.add(value);
+                            }
+                        }
+                    }
+                })
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .filter((key, value) -> 1 / (value.length() / 3) > 0)
+                .to("out");
+
+        assertThat(run()).map(TestRecord::value).containsExactly("abc");
+        assertThat(seen).containsExactly("a", "b");
     }
 
     @Test

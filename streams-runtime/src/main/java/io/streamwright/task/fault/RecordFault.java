@@ -16,6 +16,7 @@ public final class RecordFault extends StreamsException {
     private final transient List<ProducerRecord<byte[], byte[]>> deadLetters; // not Serializable
     private Wrapper wrapper = Wrapper.STREAMS;
     private boolean isCatchable;
+    private boolean wasReleased;
 
     RecordFault(String message, String where, Throwable cause, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         super(message, cause);
@@ -50,8 +51,17 @@ public final class RecordFault extends StreamsException {
         return this;
     }
 
-    boolean isCatchable() {
+    public boolean isCatchable() {
         return isCatchable;
+    }
+
+    /** Returns whether it has left its failing step by {@link RecordFaults#release}. */
+    public boolean wasReleased() {
+        return wasReleased;
+    }
+
+    void released() {
+        wasReleased = true;
     }
 
     /** Sets whether the task's state allows it to continue if a processor upstream catches this. */

@@ -99,6 +99,9 @@ public final class RecordFaults implements TransactionalState {
     /** The decisions on the running units of work, outermost first. */
     private final List<Skip> skips = new ArrayList<>();
 
+    /** The released faults whose dead letters join the transaction if the task goes on. */
+    private final List<RecordFault> caught = new ArrayList<>(0);
+
     private boolean isContaining;
     private int runningUnits;
     private boolean skipsWholeRecords;
@@ -379,7 +382,7 @@ public final class RecordFaults implements TransactionalState {
                     throw unwind(LogCallFailedException.fromUserCode(timeout));
                 }
                 throw fail(FaultKind.PROCESSING, at, reason, error, response.deadLetterQueueRecords())
-                        .catchable(response.deadLetterQueueRecords().isEmpty());
+                        .catchable(true);
             }
         }
     }
@@ -444,7 +447,8 @@ public final class RecordFaults implements TransactionalState {
                 skip(decided(FaultKind.PRODUCTION, at, error, record.key(), response.deadLetterQueueRecords()));
             case FAIL, RETRY -> {
                 if (forwarded == null || !response.deadLetterQueueRecords().isEmpty()) {
-                    throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
+                    throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords())
+                            .catchable(true);
                 }
                 askProcessingHandler(at, forwarded, new StreamsException(reason, error), reason);
             }
@@ -803,6 +807,9 @@ public final class RecordFaults implements TransactionalState {
         if (known != null) {
             throw known;
         }
+        while (!caught.isEmpty()) {
+            write(caught.removeFirst().deadLetters());
+        }
     }
 
     /**
@@ -813,6 +820,10 @@ public final class RecordFaults implements TransactionalState {
         boolean isReleased = fault.equals(fatal) && fault.isCatchable();
         if (isReleased) {
             fatal = null;
+            if (!fault.wasReleased() && !fault.deadLetters().isEmpty()) {
+                caught.add(fault);
+            }
+            fault.released();
         }
         return isReleased;
     }
@@ -846,6 +857,7 @@ public final class RecordFaults implements TransactionalState {
     /** Clears the failure after a rollback. */
     @Override
     public void rewound() {
+        caught.clear();
         unwinding = null;
         skips.clear();
         decisions.rewound();

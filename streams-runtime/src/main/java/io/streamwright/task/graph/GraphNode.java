@@ -10,6 +10,7 @@ import io.streamwright.metrics.Samples;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.UndoLog;
 import java.util.List;
@@ -46,6 +47,10 @@ public abstract class GraphNode {
     /** Null unless some records are not meant for all nodes. */
     @Nullable
     Router router;
+
+    /** Null unless a failure behind this node must wait until it has finished its record. */
+    @Nullable
+    PostponedFault postponed;
 
     GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
@@ -136,6 +141,7 @@ public abstract class GraphNode {
         if (trace != null && deliverInTrace(trace, record, children, cursor)) {
             return;
         }
+        GraphNode sender = cursor.node();
         Header[] headers = children.length > 1 ? record.headerArray() : LogRecord.NO_HEADERS;
         Record<@Nullable Object, @Nullable Object> own = record;
         for (int index = 0; index < children.length; index++) {
@@ -145,13 +151,21 @@ public abstract class GraphNode {
             }
             cursor.moveTo(children[index]);
             GraphNode child = children[index];
-            if (child.router != null) {
-                cursor.undoLog().giveUp(); // a fill keeps track of the rows that pass
-                child.router.deliver(child.name, own, child::processTimed);
-            } else if (child.busy == null) {
-                child.process(own);
-            } else {
-                child.processTimed(own);
+            try {
+                if (child.router != null) {
+                    cursor.undoLog().giveUp(); // a fill keeps track of the rows that pass
+                    child.router.deliver(child.name, own, child::processTimed);
+                } else if (child.busy == null) {
+                    child.process(own);
+                } else {
+                    child.processTimed(own);
+                }
+            } catch (RecordFault fault) {
+                if (sender == null || sender.postponed == null || !sender.postponed.take(fault, child.name)) {
+                    throw fault;
+                }
+                cursor.timestamp(own.timestamp());
+                cursor.record(own);
             }
         }
     }

@@ -3,7 +3,6 @@ package io.streamwright.task.graph;
 import com.google.common.collect.Maps;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.BusyTimer;
@@ -288,10 +287,10 @@ public final class NodeContext extends TaskWideContext
     /** Returns whether the task continues if this processor catches a failure of its descendants. */
     private boolean mayCatch(RecordFault fault) {
         if (!node.time().isBuiltIn()) {
-            return task.environment().strictness() == Strictness.LENIENT && faults.release(fault);
+            return faults.release(fault);
         }
-        if (!stores.isEmpty()) {
-            fault.catchable(false); // the operator is left in the middle of an update
+        if (node.postponed != null) {
+            PostponedFault.forbidCatching(fault, "it has interrupted an update of " + node.name());
         }
         return false;
     }

@@ -46,6 +46,7 @@ public final class ProcessorGraph {
 
     private final Map<String, GraphNode> nodes = new LinkedHashMap<>();
     private final Set<String> outputTopics = new LinkedHashSet<>();
+    private final SubTopology subTopology;
     private final TaskContext task;
     private final Output output;
     private final RecordFaults faults;
@@ -62,6 +63,7 @@ public final class ProcessorGraph {
             Output output,
             RecordFaults faults,
             TimestampExtractor defaultExtractor) {
+        this.subTopology = subTopology;
         this.task = task;
         this.output = output;
         this.faults = faults;
@@ -141,6 +143,7 @@ public final class ProcessorGraph {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(node -> node.followsTime = node.time().needsRecords());
         tables.open(() -> nodes.values().forEach(GraphNode::init));
+        PostponingOperators.attachTo(List.copyOf(nodes.values()), subTopology, faults);
     }
 
     /** Like {@link #emitPending}, but each node first advances its event time and forwards the results that are then due. */

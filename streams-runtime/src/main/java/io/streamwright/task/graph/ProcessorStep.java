@@ -196,7 +196,11 @@ final class ProcessorStep extends GraphNode {
         prepareUndo(undo);
 
         try {
-            current.process(record);
+            if (postponed == null) {
+                current.process(record);
+            } else {
+                postponed.process(current, record);
+            }
             if (holdsRecords || keepsAcceptedRecords) {
                 task.cursor().noteUndoableEffect();
             }
