@@ -3,7 +3,6 @@ package io.streamwright.loop;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /** A thread that runs one loop until it ends by itself. Thread-safe. */
 public final class LoopThread {
@@ -23,19 +22,13 @@ public final class LoopThread {
     }
 
     /**
-     * Starts a thread that keeps the process alive until its loop has ended, unless the calling thread is a daemon itself.
+     * Starts a thread that keeps the process alive until its loop has ended, even if the calling thread is a daemon.
      *
      * @param name shown in logs and thread dumps
      * @param loop runs to its end; must handle its own failures
      */
     public static LoopThread startLasting(String name, Runnable loop) {
-        return start(name, loop, Thread.currentThread().isDaemon());
-    }
-
-    /** Returns a function with which any thread can {@link #startLasting} as if it were the calling one. */
-    public static BiConsumer<String, Runnable> lastingStarter() {
-        boolean daemon = Thread.currentThread().isDaemon();
-        return (name, loop) -> start(name, loop, daemon);
+        return start(name, loop, false);
     }
 
     private static LoopThread start(String name, Runnable loop, boolean daemon) {

@@ -6,7 +6,6 @@ import io.streamwright.loop.Loops;
 import io.streamwright.loop.ThreadedLoops;
 import io.streamwright.task.graph.SharedWork;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -31,14 +30,12 @@ record InstanceThreads(
         String prefix = services.settings().workers().namePrefix();
         var background = new BlockingCalls(services.threadName("background"));
         cleanup.add(background::close);
-        // Background threads start workers too, and any worker may be the last to keep the process alive.
-        BiConsumer<String, Runnable> lasting = LoopThread.lastingStarter();
         return new InstanceThreads(
                 new ThreadedLoops(prefix, services.clock(), services.supervisor()::fatal),
                 new ThreadedLoops(prefix, services.clock(), services.supervisor()::fatal),
                 background,
                 SharedWork.withThreads(),
-                worker -> lasting.accept(worker.name(), worker::run),
+                worker -> LoopThread.startLasting(worker.name(), worker::run),
                 GlobalLoop::start);
     }
 

@@ -24,7 +24,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +62,6 @@ final class Lifecycle implements Supervisor {
     private int extraWorkers;
 
     private boolean hasRun;
-
-    /** A thread that calls the listener may be left with the last transition, so it must keep the process alive. */
-    private final BiConsumer<String, Runnable> threadStarter = LoopThread.lastingStarter();
 
     // Volatile: set and read by any thread.
     private volatile @Nullable RunningApp app;
@@ -467,7 +463,8 @@ final class Lifecycle implements Supervisor {
     /** The listener may wait for a lock of the user, whose holder calls a method that needs the caller's lock. */
     private synchronized void deliverOnNewThread() {
         if (listener != null && inListener == null) {
-            threadStarter.accept(applicationId + "-listener", this::deliver);
+            // That thread may be left with the last transition, so it must keep the process alive.
+            LoopThread.startLasting(applicationId + "-listener", this::deliver);
         }
     }
 

@@ -234,8 +234,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /**
      * Connects to the log, creates missing internal topics, joins the group and starts processing in the background. If
-     * startup fails, nothing is left running. Unless called from a daemon thread, this keeps the JVM alive until the
-     * application stops.
+     * startup fails, nothing is left running. This keeps the JVM alive until the application stops, even if a virtual or
+     * daemon thread calls it.
      *
      * @throws IllegalStateException if the application was already started or closed
      * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist

@@ -183,15 +183,12 @@ class StreamsAppTest {
     }
 
     @Test
-    void applicationStartedByADaemon_doesNotKeepTheProcessAlive() throws InterruptedException {
+    void applicationStartedByAVirtualThread_keepsTheProcessAlive() throws InterruptedException {
         StreamsApp app = new StreamsApp(copy(), harness.settings("application.id", "beside"));
-        Thread daemon = new Thread(app::start, "starter");
-        daemon.setDaemon(true);
 
-        daemon.start();
-        daemon.join();
+        Thread.ofVirtual().start(app::start).join();
 
-        assertThat(workersOf("beside")).isNotEmpty().allMatch(Thread::isDaemon);
+        assertThat(workersOf("beside")).isNotEmpty().noneMatch(Thread::isDaemon);
         app.close();
     }
 
