@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Asks the JVM for the limits of its memory. */
+/** Asks the JVM for the limit of its memory. */
 public final class ProcessMemory {
     /** That of the container, or of the machine; empty if the JVM cannot tell. */
     public static final OptionalLong TOTAL_BYTES = totalBytes();
@@ -21,12 +21,6 @@ public final class ProcessMemory {
         }
         return OptionalLong.of(
                 Math.min(system.getTotalMemorySize(), givenOption("MaxRAM").orElse(Long.MAX_VALUE)));
-    }
-
-    /** Returns the limit of direct buffers, which by default is that of the heap. */
-    public static long directBytes() {
-        Optional<Long> given = hasManagement() ? givenOption("MaxDirectMemorySize") : Optional.empty();
-        return given.orElse(Runtime.getRuntime().maxMemory());
     }
 
     /** jlink can leave the module out. */

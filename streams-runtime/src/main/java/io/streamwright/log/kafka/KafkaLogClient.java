@@ -81,7 +81,6 @@ final class KafkaLogClient implements LogClient {
     private final ProducerStarts producerStarts = new ProducerStarts();
     private final MetricsPush push = new MetricsPush();
     private final AtomicInteger readersOpened = new AtomicInteger();
-    private final AtomicBoolean hasCheckedMemory = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     KafkaLogClient(KafkaLogSettings settings, KafkaClientSupplier supplier, Clock clock) {
@@ -163,9 +162,6 @@ final class KafkaLogClient implements LogClient {
         checkOpen();
         int number = readersOpened.incrementAndGet();
         Map<String, Object> config = settings.reader(options, isBounded, number);
-        if (options.purpose() == ReaderOptions.Purpose.INPUT && !isBounded && !hasCheckedMemory.getAndSet(true)) {
-            settings.directMemory().shortage(config).ifPresent(LOG::warn);
-        }
         Optional<Map<String, Object>> busy = KafkaLogSettings.busyReader(config);
         KafkaReader[] opened = new KafkaReader[1];
         ReaderConsumers.Source source = kind -> consumer(

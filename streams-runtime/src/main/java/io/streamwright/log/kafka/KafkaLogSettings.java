@@ -9,7 +9,6 @@ import com.google.common.primitives.Ints;
 import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.bytes.ProcessMemory;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
 import java.time.Duration;
@@ -29,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the bootstrap servers
  * @param config the application's settings
- * @param directBytes the JVM's limit of direct buffers
  */
-record KafkaLogSettings(String address, Map<String, ?> config, long directBytes) {
+record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
 
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
@@ -95,15 +93,6 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
         config = new HashMap<>(config); // may hold nulls
     }
 
-    KafkaLogSettings(String address, Map<String, ?> config) {
-        this(address, config, ProcessMemory.directBytes());
-    }
-
-    DirectMemory directMemory() {
-        return new DirectMemory(
-                directBytes, Ints.saturatedCast(number(config, StreamsConfig.NUM_STREAM_THREADS_CONFIG, 1)));
-    }
-
     Map<String, Object> admin() {
         Map<String, Object> settings = backgroundAdmin();
         settings.putIfAbsent(AdminClientConfig.METADATA_MAX_AGE_CONFIG, BROKER_LIST_MAX_AGE_MS);
@@ -156,9 +145,8 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
                 clients().loneConsumer(clientName() + "-consumer-" + number + ending, prefixOf(options));
         PollLimits limits = pollLimits(options);
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, limits.stepRecords());
-        long fittingBytes = directMemory().fetchBytes(settings);
-        long partitionBytes = Math.min(HeapShare.FETCH_OF_A_PARTITION.bytes(), fittingBytes);
-        long fetchBytes = Math.min(limits.bytes(), fittingBytes);
+        long partitionBytes = HeapShare.FETCH_OF_A_PARTITION.bytes();
+        long fetchBytes = limits.bytes();
         if (options.purpose() == ReaderOptions.Purpose.INPUT) {
             long wanted = number(settings, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, inputFetchBytes());
             fetchBytes = Math.min(fetchBytes, Math.max(wanted, inputFetchBytes()));
@@ -335,9 +323,7 @@ record KafkaLogSettings(String address, Map<String, ?> config, long directBytes)
 
     private void sizeBuffers(Map<String, Object> producer, ProducerSizing sizing) {
         long bufferBytes = number(producer, ProducerConfig.BUFFER_MEMORY_CONFIG, sizing.shareBytes());
-        long directShareBytes = directMemory().producerBytes(producer) / sizing.producers();
-        int defaultBatchBytes =
-                Math.min(sizing.batchBytes(Math.min(bufferBytes, directShareBytes)), maxRequestBytes(producer));
+        int defaultBatchBytes = Math.min(sizing.batchBytes(bufferBytes), maxRequestBytes(producer));
         producer.putIfAbsent(ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
         long batchBytes = number(producer, ProducerConfig.BATCH_SIZE_CONFIG, defaultBatchBytes);
         if (compresses(producer) && sizing.maxMessageBytes() < batchBytes) {

@@ -2,7 +2,6 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.bytes.ProcessMemory;
 import io.streamwright.log.CompressorSize;
 import io.streamwright.loop.MemoryBudget;
 
@@ -28,13 +27,12 @@ public record CommitCapacity(int workers, int maxLanes, long maxBufferBytes) {
      * @param compressors those of one lane
      */
     public static CommitCapacity ofProcess(int workers, CompressorSize compressors) {
-        return of(workers, MemoryBudget.PROCESS, ProcessMemory.directBytes(), compressors);
+        return of(workers, MemoryBudget.PROCESS, compressors);
     }
 
-    /** Producers get a quarter of the direct memory. */
-    static CommitCapacity of(int workers, MemoryBudget memory, long directBytes, CompressorSize compressors) {
+    static CommitCapacity of(int workers, MemoryBudget memory, CompressorSize compressors) {
         long heapBytes = HeapShare.plannedHeapBytes(memory.totalBytes(), memory.heapBytes());
-        long producerBytes = Math.min(HeapShare.PRODUCER_BUFFERS.of(heapBytes), directBytes / 4);
+        long producerBytes = HeapShare.PRODUCER_BUFFERS.of(heapBytes);
         long committers = Math.min(producerBytes / MIN_PRODUCER_BYTES, MAX_COMMITTERS);
         int lanes = (int) Math.max(
                 1,

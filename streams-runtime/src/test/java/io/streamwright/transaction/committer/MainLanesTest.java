@@ -271,11 +271,11 @@ class MainLanesTest {
         return new ParkedIds(member.resources, "instance", WriterLoad.UNKNOWN, queue, () -> {});
     }
 
-    @ParameterizedTest(name = "heap={0} MiB, direct={1} MiB")
-    @CsvSource({"128, 128, 1, 4", "256, 256, 7, 10", "1024, 1024, 29, 64", "1024, 10, 1, 64", "16384, 16384, 29, 1024"})
-    void lanesAndTheirBuffers_stayWithinTheMemory(long heap, long direct, int lanes, long bufferMebibytes) {
-        CommitCapacity capacity = CommitCapacity.of(
-                16, new MemoryBudget(OptionalLong.empty(), heap << 20), direct << 20, CompressorSize.NONE);
+    @ParameterizedTest(name = "heap={0} MiB")
+    @CsvSource({"128, 1, 4", "256, 7, 10", "1024, 29, 64", "16384, 29, 1024"})
+    void lanesAndTheirBuffers_stayWithinTheMemory(long heap, int lanes, long bufferMebibytes) {
+        CommitCapacity capacity =
+                CommitCapacity.of(16, new MemoryBudget(OptionalLong.empty(), heap << 20), CompressorSize.NONE);
 
         assertThat(capacity.maxLanes()).isEqualTo(lanes);
         assertThat(capacity.maxBufferBytes() >> 20).isEqualTo(bufferMebibytes);
@@ -293,8 +293,8 @@ class MainLanesTest {
     void compressorsOfAllLanes_stayWithinTheContainer(String compression, long limit, long heap, int lanes) {
         var memory = new MemoryBudget(OptionalLong.of(limit << 20), heap << 20);
 
-        CommitCapacity capacity = CommitCapacity.of(
-                16, memory, heap << 20, CompressorSize.of(compression).times(64));
+        CommitCapacity capacity =
+                CommitCapacity.of(16, memory, CompressorSize.of(compression).times(64));
 
         assertThat(capacity.maxLanes()).isEqualTo(lanes);
     }

@@ -65,8 +65,7 @@ final class SteppedCommitters {
                 resources,
                 instance,
                 new WriterLoad(SharedCommitters.MIN_COUNT, cluster.topics().names(), Set.of(), false),
-                CommitCapacity.of(
-                        1, new MemoryBudget(OptionalLong.empty(), HEAP_BYTES), HEAP_BYTES, CompressorSize.NONE),
+                CommitCapacity.of(1, new MemoryBudget(OptionalLong.empty(), HEAP_BYTES), CompressorSize.NONE),
                 Optional.empty(),
                 true,
                 loops);
