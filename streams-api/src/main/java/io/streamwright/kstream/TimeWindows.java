@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimeWindows extends Windows<TimeWindow> {
 
+    /** Each of a record's windows is a write of its own, so that a record with this many takes seconds. */
+    private static final long MAX_WINDOWS_PER_RECORD = 1_000_000;
+
     /** Size of the windows, in ms. */
     public final long sizeMs;
 
@@ -27,6 +30,12 @@ public final class TimeWindows extends Windows<TimeWindow> {
         if (advanceMs <= 0 || advanceMs > sizeMs) {
             throw new IllegalArgumentException("windows of " + sizeMs + " ms cannot advance by " + advanceMs
                     + " ms: an advance is positive and not more than the size");
+        }
+        long windows = Math.ceilDiv(sizeMs, advanceMs);
+        if (windows > MAX_WINDOWS_PER_RECORD) {
+            throw new IllegalArgumentException("windows of " + sizeMs + " ms that advance by " + advanceMs
+                    + " ms put each record into " + windows + " windows, and the limit is " + MAX_WINDOWS_PER_RECORD
+                    + ": choose a longer advance, or use SlidingWindows");
         }
         this.sizeMs = sizeMs;
         this.advanceMs = advanceMs;
@@ -56,7 +65,8 @@ public final class TimeWindows extends Windows<TimeWindow> {
     /**
      * Returns hopping windows of the same size that start at every multiple of the advance.
      *
-     * @throws IllegalArgumentException if the advance is not positive or more than the size
+     * @throws IllegalArgumentException if the advance is not positive or more than the size, or a record would be in
+     *     more than a million windows
      */
     public TimeWindows advanceBy(Duration advance) throws IllegalArgumentException {
         return new TimeWindows(sizeMs, Periods.ms(advance, "advance"), graceMs);

@@ -42,6 +42,18 @@ final class WindowsTest {
     }
 
     @Test
+    void recordWouldBeInOverAMillionWindows_isRefused() {
+        Duration two = Duration.ofMillis(2);
+
+        assertThat(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(2_000)).advanceBy(two).advanceMs)
+                .isEqualTo(2);
+        assertThatThrownBy(() -> TimeWindows.ofSizeWithNoGrace(Duration.ofMillis(2_000_001))
+                        .advanceBy(two))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("into 1000001 windows, and the limit is 1000000");
+    }
+
+    @Test
     void windowsThatCannotBe_areRefused() {
         Duration ten = Duration.ofMillis(10);
         assertThatThrownBy(() -> TimeWindows.ofSizeWithNoGrace(Duration.ZERO))
