@@ -101,8 +101,13 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
     }
 
     private Map<String, CallSite> callSitesOf(Collection<TopologyNode> group) {
-        Map<String, CallSite> known = new HashMap<>(callSites);
-        known.keySet().retainAll(group.stream().map(TopologyNode::name).toList());
+        Map<String, CallSite> known = new HashMap<>();
+        for (TopologyNode node : group) {
+            CallSite site = callSites.get(node.name());
+            if (site != null) {
+                known.put(node.name(), site);
+            }
+        }
         return known;
     }
 

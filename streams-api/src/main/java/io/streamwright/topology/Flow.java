@@ -1,6 +1,5 @@
 package io.streamwright.topology;
 
-import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimaps;
@@ -19,11 +18,15 @@ public final class Flow {
     private final SetMultimap<String, String> parents = LinkedHashMultimap.create();
 
     public Flow(Blueprint topology) {
+        SetMultimap<TopicRef, String> writers = LinkedHashMultimap.create();
+        topology.sinks()
+                .forEach(sink ->
+                        sink.topic().filter(TopicRef::internal).ifPresent(topic -> writers.put(topic, sink.name())));
         for (SubTopology part : topology.subTopologies()) {
             part.nodes().forEach(node -> parents.putAll(node.name(), node.parents()));
             part.sources()
-                    .forEach(source -> topology.writersOf(Collections2.filter(source.topics(), TopicRef::internal))
-                            .forEach(sink -> parents.put(source.name(), sink.name())));
+                    .forEach(source ->
+                            source.topics().forEach(topic -> parents.putAll(source.name(), writers.get(topic))));
         }
         Multimaps.invertFrom(parents, children);
     }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -30,15 +31,15 @@ final class PrintOrder {
      * @param group the nodes of one sub-topology in the order in which they were added
      */
     static List<Place> of(Collection<TopologyNode> group) {
-        Map<String, TopologyNode> nodes = new HashMap<>();
+        Map<String, Place> byName = new HashMap<>();
         Set<String> names = new HashSet<>();
         for (TopologyNode node : group) {
-            nodes.put(node.name(), node);
+            byName.put(node.name(), new Place(node, byName.size()));
             names.add(node.name());
         }
         Map<String, Place> places = new HashMap<>();
         for (String name : names) {
-            places.put(name, new Place(requireNonNull(nodes.get(name))));
+            places.put(name, requireNonNull(byName.get(name)));
         }
         for (Place place : places.values()) {
             for (String parent : place.node.parents()) {
@@ -54,11 +55,16 @@ final class PrintOrder {
      */
     static final class Place {
         private final TopologyNode node;
+
+        /** Higher than that of its parents. */
+        private final int position;
+
         private final TreeSet<Place> before = new TreeSet<>(MOST_PATHS_FIRST);
         private final TreeSet<Place> after = new TreeSet<>(MOST_PATHS_FIRST);
         private int paths = 1;
 
-        private Place(TopologyNode node) {
+        private Place(TopologyNode node, int position) {
+            this.position = position;
             this.node = node;
         }
 
@@ -68,9 +74,15 @@ final class PrintOrder {
             parent.addPaths(paths);
         }
 
+        /** Visits each ancestor once, after its descendants, since the paths to it can be exponentially many. */
         private void addPaths(int added) {
-            paths += added;
-            before.forEach(place -> place.addPaths(added));
+            var pending = new TreeMap<Place, Integer>(Comparator.comparingInt(place -> place.position));
+            pending.put(this, added);
+            while (!pending.isEmpty()) {
+                Map.Entry<Place, Integer> last = pending.pollLastEntry();
+                last.getKey().paths += last.getValue();
+                last.getKey().before.forEach(place -> pending.merge(place, last.getValue(), Integer::sum));
+            }
         }
 
         String name() {

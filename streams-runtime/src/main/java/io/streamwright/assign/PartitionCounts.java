@@ -1,5 +1,9 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RepartitionTopic;
@@ -44,13 +48,29 @@ final class PartitionCounts {
                 .repartitionTopics()
                 .forEach((name, topic) ->
                         topic.partitions().ifPresent(count -> sizedBy.put(topic.topic(), Set.of(topic.topic()))));
-        for (int pass = 0; pass <= blueprint.repartitionTopics().size(); pass++) {
-            // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.
-            if (!settle(part -> inputs(part).allMatch(this::isSettled))
-                    && !settle(part -> inputs(part).anyMatch(this::isSettled))) {
-                break;
-            }
+        Set<TopicRef> all = blueprint.repartitionTopics().values().stream()
+                .map(RepartitionTopic::topic)
+                .collect(Collectors.toSet());
+        ListMultimap<TopicRef, SubTopology> writers = ArrayListMultimap.create();
+        SetMultimap<TopicRef, TopicRef> successors = HashMultimap.create();
+        for (SubTopology part : blueprint.subTopologies()) {
+            List<TopicRef> outputs =
+                    part.outputs().stream().filter(all::contains).toList();
+            outputs.forEach(output -> writers.put(output, part));
+            inputs(part).forEach(input -> successors.putAll(input, outputs));
         }
+        Set<TopicRef> candidates = all;
+        Set<TopicRef> settled;
+        do {
+            settled = settle(candidates, writers, part -> inputs(part).allMatch(this::isSettled));
+            if (settled.isEmpty()) {
+                // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.
+                settled = settle(all, writers, part -> inputs(part).anyMatch(this::isSettled));
+            }
+            candidates = settled.stream()
+                    .flatMap(topic -> successors.get(topic).stream())
+                    .collect(Collectors.toSet());
+        } while (!settled.isEmpty());
         for (String name : blueprint.repartitionTopics().keySet()) {
             if (!isSettled(TopicRef.internal(name))) {
                 throw new TopologyException(
@@ -79,28 +99,23 @@ final class PartitionCounts {
     }
 
     /**
-     * Derives the partition count of each unresolved repartition topic from the inputs of the sub-topologies that write
-     * it, where those counts are known. Returns whether any topic was resolved.
+     * Derives the partition count of each unresolved candidate from the inputs of the sub-topologies that write
+     * it, where those counts are known. Returns the topics that were resolved.
      *
      * @param isKnown tells whether enough of a sub-topology's inputs are resolved
      */
-    private boolean settle(Predicate<SubTopology> isKnown) {
+    private Set<TopicRef> settle(
+            Set<TopicRef> candidates, ListMultimap<TopicRef, SubTopology> allWriters, Predicate<SubTopology> isKnown) {
         Map<TopicRef, Set<TopicRef>> settled = new HashMap<>();
-        for (RepartitionTopic topic : blueprint.repartitionTopics().values()) {
-            if (isSettled(topic.topic())) {
-                continue;
-            }
-            List<SubTopology> writers = blueprint.subTopologies().stream()
-                    .filter(part -> part.outputs().contains(topic.topic()))
-                    .toList();
-            if (!writers.isEmpty() && writers.stream().allMatch(isKnown)) {
+        for (TopicRef topic : candidates) {
+            List<SubTopology> writers = allWriters.get(topic);
+            if (!isSettled(topic) && !writers.isEmpty() && writers.stream().allMatch(isKnown)) {
                 settled.put(
-                        topic.topic(),
-                        sizesOf(writers.stream().flatMap(this::inputs).filter(this::isSettled)));
+                        topic, sizesOf(writers.stream().flatMap(this::inputs).filter(this::isSettled)));
             }
         }
         sizedBy.putAll(settled);
-        return !settled.isEmpty();
+        return settled.keySet();
     }
 
     private Set<TopicRef> sizesOf(Stream<TopicRef> all) {

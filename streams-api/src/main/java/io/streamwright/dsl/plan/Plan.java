@@ -1,5 +1,8 @@
 package io.streamwright.dsl.plan;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.graph.Traverser;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,13 +14,22 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** The logical plan: an immutable graph of DSL operations. */
 public final class Plan {
     private final Map<Integer, PlanNode> nodes;
+    private final Supplier<ImmutableSetMultimap<Integer, Integer>> children;
 
     private Plan(Map<Integer, PlanNode> nodes) {
         this.nodes = Collections.unmodifiableMap(nodes);
+        this.children = Suppliers.memoize(this::indexChildren);
+    }
+
+    private ImmutableSetMultimap<Integer, Integer> indexChildren() {
+        ImmutableSetMultimap.Builder<Integer, Integer> index = ImmutableSetMultimap.builder();
+        nodes().forEach(node -> node.parents().forEach(parent -> index.put(parent, node.id())));
+        return index.build();
     }
 
     /**
@@ -60,7 +72,7 @@ public final class Plan {
 
     /** Returns the nodes to which a node forwards. */
     public List<PlanNode> childrenOf(int id) {
-        return nodes().stream().filter(node -> node.parents().contains(id)).toList();
+        return children.get().get(id).stream().map(this::node).toList();
     }
 
     /** Returns the topology names of the nodes that forward to {@code node}. */
@@ -70,22 +82,27 @@ public final class Plan {
 
     /** Returns the names of the sources that feed a node within its sub-topology, for co-partitioning. */
     public Set<String> sourceNames(int id) {
-        PlanNode node = node(id);
-        if (node instanceof TableSource source) {
-            return Set.of(source.sourceName());
-        }
-        if (node instanceof StreamSource || node instanceof Repartition) {
-            return Set.of(node.name());
-        }
-        if (node instanceof ForeignKeyJoin join) {
-            Set<String> names =
-                    new HashSet<>(sourceNames(join.left())); // only the left table is co-partitioned with the responses
-            names.add(join.names().response().source());
-            return Collections.unmodifiableSet(names);
-        }
         Set<String> names = new HashSet<>();
-        node.parents().forEach(parent -> names.addAll(sourceNames(parent)));
+        for (int reached :
+                Traverser.<Integer>forGraph(this::copartitionedParents).breadthFirst(id)) {
+            switch (node(reached)) {
+                case TableSource source -> names.add(source.sourceName());
+                case StreamSource source -> names.add(source.name());
+                case Repartition topic -> names.add(topic.name());
+                case ForeignKeyJoin join -> names.add(join.names().response().source());
+                default -> {}
+            }
+        }
         return Collections.unmodifiableSet(names);
+    }
+
+    private List<Integer> copartitionedParents(int id) {
+        return switch (node(id)) {
+            case Repartition _ -> List.of();
+            case ForeignKeyJoin join ->
+                List.of(join.left()); // the right table is not co-partitioned with the responses
+            case PlanNode other -> other.parents();
+        };
     }
 
     /** Returns the names of the tables whose updates reach both sides of a join without passing a topic, upstream first. */

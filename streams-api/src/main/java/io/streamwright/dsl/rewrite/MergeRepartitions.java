@@ -2,6 +2,7 @@ package io.streamwright.dsl.rewrite;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.GlobalTableJoin;
 import io.streamwright.dsl.plan.Plan;
@@ -102,10 +103,9 @@ final class MergeRepartitions {
             Set<Repartition> moved = new LinkedHashSet<>();
             for (Map.Entry<Integer, Set<Repartition>> entry : byChangeOfKeys.entrySet()) {
                 int keys = entry.getKey();
-                boolean mergeIsBelow = childOnTheWay(merge.id(), keys) != null;
-                boolean allAreBelowMerge =
-                        entry.getValue().stream().allMatch(step -> childOnTheWay(step.id(), merge.id()) != null);
-                if (mergeIsBelow && allAreBelowMerge && result.containsKey(keys)) {
+                if (result.containsKey(keys)
+                        && childOnTheWay(merge.id(), keys) != null
+                        && entry.getValue().stream().allMatch(step -> childOnTheWay(step.id(), merge.id()) != null)) {
                     moved.addAll(requireNonNull(result.remove(keys)));
                 }
             }
@@ -128,14 +128,14 @@ final class MergeRepartitions {
         if (matches.test(start)) {
             return start;
         }
-        Integer found = null;
-        for (int parent : parentsOf(start)) {
-            if (matches.test(parent)) {
-                return parent;
+        for (Set<Integer> next = parentsOf(start); !next.isEmpty(); next = parentsOf(Iterables.getLast(next))) {
+            for (int parent : next) {
+                if (matches.test(parent)) {
+                    return parent;
+                }
             }
-            found = nearest(parent, matches);
         }
-        return found;
+        return null;
     }
 
     private void replace(int origin, Set<Repartition> candidates) {

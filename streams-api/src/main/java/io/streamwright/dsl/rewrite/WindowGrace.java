@@ -4,6 +4,8 @@ import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.TableNode;
 import io.streamwright.errors.TopologyException;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Finds the grace period of a windowed table. */
 public final class WindowGrace {
@@ -17,10 +19,10 @@ public final class WindowGrace {
      * @throws TopologyException if any path to the table has no windowed aggregation; the message shows the path
      */
     public static long of(Plan plan, int table) {
-        return of(plan, plan.node(table), "");
+        return of(plan, plan.node(table), "", new HashSet<>());
     }
 
-    private static long of(Plan plan, PlanNode node, String below) {
+    private static long of(Plan plan, PlanNode node, String below, Set<Integer> visited) {
         if (node instanceof TableNode aggregation && aggregation.closing().isPresent()) {
             return aggregation.closing().get().delayMs();
         }
@@ -31,8 +33,9 @@ public final class WindowGrace {
                     + " Suppressed.untilTimeLimit(...)");
         }
         return node.parents().stream()
-                .mapToLong(parent -> of(plan, plan.node(parent), " -> " + way))
+                .filter(visited::add) // another way has counted the rest
+                .mapToLong(parent -> of(plan, plan.node(parent), " -> " + way, visited))
                 .max()
-                .orElseThrow();
+                .orElse(0);
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
@@ -19,7 +20,7 @@ import io.streamwright.topology.StoreContent;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
 import io.streamwright.topology.SubTopology;
-import java.util.HashSet;
+import io.streamwright.topology.TopicRef;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,9 +55,11 @@ record DeclaredStore(
             Blueprint topology, TaskLayout layout, KeyPaths paths, String applicationId) {
         SortedMap<String, DeclaredStore> stores = new TreeMap<>();
         var outputs = new StoreOutputs(topology, layout, applicationId);
-        for (SubTopology part : topology.subTopologies()) {
+        SetMultimap<Integer, String> allSources = sourcesByPart(topology, layout, applicationId);
+        for (SubTopology part : Iterables.filter(
+                topology.subTopologies(), part -> !part.stores().isEmpty())) {
             Map<String, Integer> inputs = layout.inputPartitions(other -> other.id() == part.id());
-            Set<String> sources = sourcesOf(inputs.keySet(), layout, applicationId);
+            Set<String> sources = Set.copyOf(allSources.get(part.id()));
             for (String name : part.stores()) {
                 StoreNode node = Objects.requireNonNull(topology.stores().get(name));
                 String topic = node.changelog()
@@ -83,20 +86,28 @@ record DeclaredStore(
         return stores;
     }
 
-    private static Set<String> sourcesOf(Set<String> inputs, TaskLayout layout, String applicationId) {
-        Set<String> reached = new HashSet<>(inputs);
-        boolean hasGrown = true;
-        while (hasGrown) {
-            hasGrown = reached.addAll(layout.inputPartitions(part -> repartitionsTo(part, reached, applicationId))
-                    .keySet());
+    /** Returns the source topics that reach each sub-topology, by its id. It follows each of them once. */
+    private static SetMultimap<Integer, String> sourcesByPart(
+            Blueprint topology, TaskLayout layout, String applicationId) {
+        SetMultimap<String, Integer> readers = HashMultimap.create();
+        layout.tasks()
+                .forEach(task -> task.inputs()
+                        .keySet()
+                        .forEach(input ->
+                                readers.put(input.topic(), task.subTopology().id())));
+        SetMultimap<Integer, Integer> successors = HashMultimap.create();
+        for (SubTopology part : topology.subTopologies()) {
+            part.outputs().stream()
+                    .filter(TopicRef::internal)
+                    .forEach(topic -> successors.putAll(part.id(), readers.get(topic.resolve(applicationId))));
         }
-        layout.internalTopics().forEach(topic -> reached.remove(topic.name()));
-        return reached;
-    }
-
-    private static boolean repartitionsTo(SubTopology part, Set<String> topics, String applicationId) {
-        return part.outputs().stream()
-                .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
+        layout.internalTopics().forEach(topic -> readers.removeAll(topic.name()));
+        SetMultimap<Integer, String> sources = HashMultimap.create();
+        readers.asMap()
+                .forEach((topic, parts) -> Traverser.<Integer>forGraph(successors::get)
+                        .breadthFirst(parts)
+                        .forEach(part -> sources.put(part, topic)));
+        return sources;
     }
 
     StateDescription toRecord(String topicId, String deploymentTopicId) {

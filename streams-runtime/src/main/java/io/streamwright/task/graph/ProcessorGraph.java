@@ -1,5 +1,7 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.Strictness;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
@@ -19,7 +21,6 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -71,15 +72,9 @@ public final class ProcessorGraph {
         for (TopologyNode node : subTopology.nodes()) {
             nodes.put(node.name(), node.match(new Build(defaultExtractor)));
         }
-        for (GraphNode node : nodes.values()) {
-            List<GraphNode> children = new ArrayList<>();
-            for (TopologyNode candidate : subTopology.nodes()) {
-                if (candidate.parents().contains(node.name())) {
-                    children.add(child(candidate.name()));
-                }
-            }
-            node.connect(children);
-        }
+        SetMultimap<String, GraphNode> children = LinkedHashMultimap.create();
+        subTopology.nodes().forEach(node -> node.parents().forEach(parent -> children.put(parent, child(node.name()))));
+        nodes.forEach((name, node) -> node.connect(List.copyOf(children.get(name))));
     }
 
     private GraphNode child(String name) {
