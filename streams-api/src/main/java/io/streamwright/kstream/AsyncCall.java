@@ -18,7 +18,7 @@ public interface AsyncCall<K extends @Nullable Object, V extends @Nullable Objec
     /**
      * Returns 32 hexadecimal digits with which a service can recognize a repeated call. No two records share them, and
      * they are the same in each attempt, also after an abort, a crash or a hand-over, because the record is committed before
-     * its first attempt.
+     * its first attempt. A replay of the record's dead letter keeps them too.
      *
      * @throws IllegalStateException if {@link Async#withoutIdempotencyKey} is set
      */

@@ -147,11 +147,11 @@ public interface OperatorWork {
         @Nullable
         RawInput input();
 
-        /** Returns the derivation of the task's current unit of work. Each unit has an instance of its own. */
+        /** Returns the derivation of the task's current unit of work. */
         Derivation derivation();
 
-        /** Returns a new value for {@link Derivation#nonce}. */
-        long nonce();
+        /** Counts a record of the current unit of work, and returns how many the processor had received from that unit. */
+        int nextOrdinal();
 
         /** Returns whether an operator before this one has pending records that derive from the given input. */
         boolean expectsRecordsOf(InputId input);

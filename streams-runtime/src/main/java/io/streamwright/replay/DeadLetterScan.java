@@ -32,6 +32,7 @@ import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.task.sink.ReplayedRows;
 import io.streamwright.task.sink.TaskSink;
+import io.streamwright.topology.Derivation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -271,6 +272,10 @@ final class DeadLetterScan {
                 deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS),
                 acceptsUnordered,
                 deadLetter.lastEdit()));
+        String derivation = deadLetter.headers().text(DeadLetterHeaders.DERIVATION);
+        if (!derivation.isEmpty()) { // the task of a sink makes no calls
+            return replay.continuing(Derivation.parse(derivation));
+        }
         boolean isRowOfSink = TaskSink.isSinkTopic(source)
                 && !deadLetter.headers().text(DeadLetterHeaders.ROW).isEmpty();
         return isRowOfSink

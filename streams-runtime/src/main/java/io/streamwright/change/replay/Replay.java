@@ -1,5 +1,6 @@
 package io.streamwright.change.replay;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.HashCode;
@@ -9,8 +10,12 @@ import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.input.RecordBytes;
+import io.streamwright.topology.Derivation;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * A skipped record that waits for its task.
@@ -33,6 +38,9 @@ public record Replay(
         String aggregations,
         boolean acceptsUnordered,
         long lastEdit) {
+    /** The name is stored. */
+    static final String DERIVATION = "__streamwright.derivation";
+
     /** Returns whether it is an update that the table in its holder has emitted. */
     public boolean isUpdate() {
         return !holder.isEmpty() && !aggregations.isEmpty();
@@ -67,6 +75,19 @@ public record Replay(
 
     public Replay with(LogRecord other) {
         return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered, lastEdit);
+    }
+
+    /** Returns a copy whose record carries the derivation of its failed work, in a header that its task removes. */
+    public Replay continuing(Derivation failed) {
+        Header[] headers = new RecordHeaders(record.headers())
+                .add(DERIVATION, failed.toText().getBytes(UTF_8))
+                .toArray();
+        return with(new LogRecord(record.offset(), record.timestamp(), record.key(), record.value(), headers));
+    }
+
+    Optional<Derivation> derivation() {
+        return Optional.ofNullable(new RecordHeaders(record.headers()).lastHeader(DERIVATION))
+                .map(header -> Derivation.parse(new String(header.value(), UTF_8)));
     }
 
     public long sizeBytes() {

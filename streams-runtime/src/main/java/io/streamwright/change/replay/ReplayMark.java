@@ -30,6 +30,7 @@ record ReplayMark(String id, long lastEdit, String aggregations) {
     /** Returns the headers of a replay's record, with its mark. */
     static Header[] headersOf(Replay replay) {
         return new RecordHeaders(replay.record().headers())
+                .remove(Replay.DERIVATION)
                 .add(
                         DeadLetterHeaders.REPLAY_MARK,
                         (replay.id() + " " + replay.lastEdit() + " " + replay.aggregations()).getBytes(UTF_8))

@@ -25,6 +25,7 @@ import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
@@ -349,11 +350,19 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         // A deserializer may change the arrays, and a rewind needs them again.
         var raw = new LogRecord(
                 original.offset(), original.timestamp(), copyOf(original.key()), copyOf(original.value()), marked);
-        if (!replay.holder().isEmpty()) {
+        boolean isHeld = !replay.holder().isEmpty();
+        Derivation derivation = replay.derivation()
+                .orElseGet(() -> context.derivations().startingAt(isHeld ? null : replay.source()))
+                .inReplay(replay.id().asLong());
+        if (isHeld) {
             var held = new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset());
-            nodes.without(excluded, () -> nodes.resume(held, raw));
+            nodes.without(excluded, () -> nodes.resume(held, raw, derivation));
             return Unit.STEP;
         }
+        return context.derivations().continuing(derivation, () -> process(replay, raw, source, excluded));
+    }
+
+    private Unit process(Replay replay, LogRecord raw, InputSource source, Set<String> excluded) {
         var single = new InputQueue(replay.source(), source);
         single.reset(raw.offset(), requireNonNull(queues.get(replay.input())).partitionTime());
         single.add(new FetchedRecords(replay.source(), List.of(raw), raw.offset() + 1), Long.MAX_VALUE);

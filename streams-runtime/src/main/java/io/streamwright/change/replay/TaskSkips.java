@@ -16,6 +16,7 @@ import io.streamwright.task.fault.DeadLetterFacts;
 import io.streamwright.task.fault.DeadLetterFacts.Emission;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.SkipImpact;
+import io.streamwright.topology.Derivation;
 import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ final class TaskSkips implements SkipImpact {
     public void describe(FaultContext at, DeadLetterFacts facts, Headers headers) {
         Optional<ReplayMark> replay = ReplayMark.in(at.headers());
         add(headers, DeadLetterHeaders.REPLAY, replay.map(ReplayMark::id).orElse(""));
+        add(headers, DeadLetterHeaders.DERIVATION, derivationOf(at));
         long lastEdit = replay.map(ReplayMark::lastEdit).orElse(feed.edits().lastEdit());
         add(headers, DeadLetterHeaders.EDIT, lastEdit == 0 ? "" : Long.toString(lastEdit));
         sourceOf(at)
@@ -92,6 +94,16 @@ final class TaskSkips implements SkipImpact {
             // Behind the repartition topic, no task can tell whether the row has changed since.
             add(headers, DeadLetterHeaders.STATEFUL, String.join(",", lack.awaiting));
         }
+    }
+
+    /** Returns the derivation at which a replay starts; empty if no call needs it. */
+    private String derivationOf(FaultContext at) {
+        if (!task.context().work().makesCalls()
+                || (at.isDerived() && at.headers().lastHeader(HeldRecord.MARK) == null)) {
+            return "";
+        }
+        Derivation failed = task.context().derivations().current();
+        return (at.isDerived() ? failed : failed.withPath(0)).toText();
     }
 
     /** Equal updates can follow each other, and one can fail in several branches, so each dead letter has an id of its own. */

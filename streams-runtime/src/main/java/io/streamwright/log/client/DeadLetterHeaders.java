@@ -80,6 +80,9 @@ public final class DeadLetterHeaders {
     /** Begins with that id, in the serialized form of a record that is being replayed. Processors do not see it. */
     public static final String REPLAY_MARK = "__streamwright.replay";
 
+    /** The derivation of the failed work, by which its calls keep their idempotency keys. Present if its task makes calls. */
+    public static final String DERIVATION = OWN + "derivation";
+
     /** Present for a {@link HeldRecord}. */
     public static final String HELD = OWN + "held";
 

@@ -63,6 +63,10 @@ public final class BackgroundWork {
         return isHeld.test(node.name());
     }
 
+    public boolean makesCalls() {
+        return all.stream().anyMatch(registered -> registered.work.kind() == OperatorWork.Kind.CALL);
+    }
+
     SharedWork shared() {
         return shared;
     }

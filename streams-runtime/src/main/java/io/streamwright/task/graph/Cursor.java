@@ -8,7 +8,6 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.task.fault.LargestWrite;
 import io.streamwright.topology.DecoratedProcessors;
-import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.UndoLog;
@@ -80,7 +79,7 @@ public final class Cursor implements CurrentRecord {
         frame.record = null;
         frame.elsewhere = null;
         frame.held = null;
-        frame.derivation = null;
+        frame.unit = null;
     }
 
     /** Starts work without an input record, such as a punctuation or a flush before a commit. */
@@ -227,14 +226,13 @@ public final class Cursor implements CurrentRecord {
         return effects;
     }
 
-    /** Returns the derivation of the current unit of work; null if none was set. */
-    @Nullable
-    Derivation derivation() {
-        return frame.derivation;
+    /** Returns the current unit of work; null if nothing has needed its derivation yet. */
+    Derivations.@Nullable Unit unit() {
+        return frame.unit;
     }
 
-    void derivation(Derivation derivation) {
-        frame.derivation = derivation;
+    void unit(Derivations.@Nullable Unit unit) {
+        frame.unit = unit;
     }
 
     /**
@@ -294,7 +292,7 @@ public final class Cursor implements CurrentRecord {
         private long timestamp = -1;
         private @Nullable Record<?, ?> record;
         private @Nullable GraphNode node;
-        private @Nullable Derivation derivation;
+        private Derivations.@Nullable Unit unit;
         private @Nullable Supplier<HeldResult> held;
         /**
          * Identifies the earlier input record that caused the cached or buffered result being forwarded; null if no

@@ -9,6 +9,7 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.SkipImpact;
+import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SourceRecord;
@@ -45,8 +46,13 @@ public final class NodeCalls {
      * @param id tells it from the node's other units, also after a rewind
      */
     public boolean runUnit(String node, Object id, HeldResult row, Runnable work) {
+        return runUnit(node, id, row, null, work);
+    }
+
+    private boolean runUnit(String node, Object id, HeldResult row, @Nullable Derivation derivation, Runnable work) {
         FaultCounts before = faults.counts();
-        steps.run(new OperatorWork.Step(id, row.timestamp(), null, null, work, null, null, () -> row), node(node));
+        steps.run(
+                new OperatorWork.Step(id, row.timestamp(), null, null, work, null, derivation, () -> row), node(node));
         task.cursor().moveTo(null);
         return faults.counts().equals(before);
     }
@@ -82,7 +88,7 @@ public final class NodeCalls {
     }
 
     /** Lets a replayed record leave its store again, as a unit of work. It fails if no operator has that store any more. */
-    public void resume(HeldRecord held, LogRecord raw) {
+    public void resume(HeldRecord held, LogRecord raw, Derivation derivation) {
         Optional<RecordMetadata> origin = Optional.ofNullable(held.source())
                 .filter(any -> held.offset() >= 0)
                 .map(source -> new SourceRecord(source, held.offset()));
@@ -93,6 +99,7 @@ public final class NodeCalls {
                 holder.orElse(nodes.keySet().iterator().next()),
                 held,
                 withHeaders.apply(held.mark(raw.headers())),
+                derivation,
                 () -> holder.flatMap(
                                 name -> ((ProcessorStep) node(name)).context().releaseOf(held.store()))
                         .orElseThrow(() -> new StreamsException("a replayed record had waited in store " + held.store()

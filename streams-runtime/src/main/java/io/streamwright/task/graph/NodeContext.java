@@ -436,14 +436,17 @@ public final class NodeContext extends TaskWideContext
     public void emit(Supplier<HeldResult> result, boolean isRetractedLater, Runnable work) {
         Cursor cursor = task.cursor();
         Supplier<HeldResult> outer = cursor.held();
+        Derivations.Unit outerUnit = cursor.unit();
         Record<?, ?> record = cursor.record();
         long timestamp = cursor.timestamp();
         cursor.noteEffect(); // of the record that has triggered it
         cursor.held(result);
+        cursor.unit(null);
         try {
             units.runAt(node, () -> idOf(result.get()), null, !isRetractedLater, work);
         } finally {
             cursor.held(outer);
+            cursor.unit(outerUnit);
         }
         cursor.moveTo(node);
         cursor.record(record);

@@ -80,10 +80,10 @@ public final class OperatorSteps {
         }
         Derivation continued = step.derivation();
         task.cursor()
-                .derivation(
+                .unit(new Derivations.Unit(
                         continued != null
                                 ? continued
-                                : new Derivation(Nonces.next(), step.id().hashCode()));
+                                : new Derivation(Nonces.next(), step.id().hashCode())));
         // After a rewind, the name of an uncommitted timer may go to another one.
         Supplier<HeldResult> timer = step.held();
         Object id =

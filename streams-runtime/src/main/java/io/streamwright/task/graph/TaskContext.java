@@ -57,7 +57,7 @@ public final class TaskContext implements TransactionalState {
     private final Drops drops;
     private final long maxAheadMs;
     private final SubTopology subTopology;
-    private final Set<String> internalInputs;
+    private final Derivations derivations;
     private final TaskTime time = rollback.register(new TaskTime());
     private final Punctuations punctuations = rollback.register(new Punctuations());
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
@@ -92,11 +92,12 @@ public final class TaskContext implements TransactionalState {
         this.shadowTopics = environment.configs().get(StreamsConfig.SHADOW_OF_CONFIG) == null
                 ? null
                 : new ShadowTopics(environment.applicationId());
-        this.internalInputs = subTopology.nodes().stream()
+        Set<String> internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
                 .filter(TopicRef::internal)
                 .map(topic -> topic.resolve(environment.applicationId()))
                 .collect(Collectors.toSet());
+        this.derivations = new Derivations(cursor, internalInputs::contains);
         this.clocks = new OperatorClocks(subTopology);
         this.drops = rollback.register(new Drops(timeSettings.lateRecordsTopic(), environment.clock()::monotonicMs));
         this.maxAheadMs = timeSettings.maxAheadMs();
@@ -255,8 +256,8 @@ public final class TaskContext implements TransactionalState {
         return new FutureTimestamps(exempt ? Long.MAX_VALUE : maxAheadMs, environment.clock());
     }
 
-    boolean isInternalInput(String topic) {
-        return internalInputs.contains(topic);
+    public Derivations derivations() {
+        return derivations;
     }
 
     void noteOutput() {

@@ -6,7 +6,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Interrupts;
-import io.streamwright.loop.Nonces;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.sink.MirrorSink;
 import io.streamwright.sink.RecordRejectedBySinkException;
@@ -184,20 +183,12 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public Derivation derivation() {
-        Cursor cursor = task.cursor();
-        Derivation derivation = cursor.derivation();
-        if (derivation == null) {
-            TopicPartition input = cursor.partition();
-            // After a reset, an internal topic has other records at the same offsets.
-            derivation = new Derivation(input == null || task.isInternalInput(input.topic()) ? nonce() : 0, 0);
-            cursor.derivation(derivation);
-        }
-        return derivation;
+        return task.derivations().current();
     }
 
     @Override
-    public long nonce() {
-        return Nonces.next();
+    public int nextOrdinal() {
+        return task.derivations().nextOrdinal(node);
     }
 
     @Override

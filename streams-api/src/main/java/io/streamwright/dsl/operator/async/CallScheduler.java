@@ -288,7 +288,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         Entry entry = attempts.entry;
         PendingRow row = pending.read(entry);
         RawInput input = pending.inputOf(row);
-        Derivation derivation = row.derivationOfResult(operator.store());
+        Derivation derivation = codec.derivationOfResult(row);
         becomeReady(pending.remove(entry), nowNanos);
         Throwable failure = attempts.failure;
         Object result = attempts.result;
@@ -310,7 +310,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             };
             return new Step(row.identity(), row.timestamp(), input, null, escalation, null);
         }
-        return new Step(row.identity(), row.timestamp(), input, readable(row, error), action, error);
+        return new Step(row.identity(), row.timestamp(), input, readable(row, error), action, error, derivation, null);
     }
 
     @SuppressWarnings("NullAway") // the graph is untyped, and a result may be null

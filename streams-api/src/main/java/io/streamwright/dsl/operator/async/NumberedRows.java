@@ -29,11 +29,14 @@ final class NumberedRows {
     /** A {@link PendingRow} that the first release with calls can read, and to which it gives the same idempotency key. */
     static final byte PLAIN_RECORD = 0;
 
-    /** Any other {@link PendingRow}. */
+    /** Any other {@link PendingRow} whose derivation is only a nonce and a path. */
     static final byte RECORD = 1;
 
     /** A row of {@link PendingInputs}. */
     static final byte INPUT = 2;
+
+    /** A {@link PendingRow} of a replay, or behind a call with an idempotency key. */
+    static final byte RECORD_WITH_KEYS = 5;
 
     private static final byte SPLIT = 3;
     private static final byte PART = 4;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In bytes: the {@linkplain NumberedRows type} (1), the sequence (8), the ordinal (4), the timestamp (8) and the {@link
  * Content} with the serdes' headers; the input's topic (null if it has none), partition (4), offset (8) and timestamp (8);
  * where the input's content is (1), and that content if it is inline. The rows of the first release with calls end there.
- * Then come the derivation's nonce (8) and path (8), and the record's own headers if the serdes have changed them. A row that was
+ * Then come the derivation's nonce (8) and path (8), or its text if it has more than those, and the record's own headers if the serdes have changed them. A row that was
  * edited in a savepoint always has those headers, and ends with its original content.
  *
  * @param sequence the order of arrival among the pending records of the task
@@ -72,7 +72,10 @@ record PendingRow(
         Derivation known = requireNonNull(derivation);
         byte place = inputPlace();
         ByteArrayDataOutput out = ByteStreams.newDataOutput(160 + content.sizeBytes());
-        out.writeByte(known.isDirect() && place != INPUT_APART ? NumberedRows.PLAIN_RECORD : NumberedRows.RECORD);
+        boolean hasKeys = known.replay() != 0 || !known.keys().get().isEmpty();
+        boolean isPlain = known.isDirect() && place != INPUT_APART;
+        out.writeByte(
+                hasKeys ? NumberedRows.RECORD_WITH_KEYS : isPlain ? NumberedRows.PLAIN_RECORD : NumberedRows.RECORD);
         out.writeLong(sequence);
         out.writeInt(ordinal);
         out.writeLong(timestamp);
@@ -82,8 +85,12 @@ record PendingRow(
         if (place == INPUT_INLINE) {
             requireNonNull(input).write(out);
         }
-        out.writeLong(known.nonce());
-        out.writeLong(known.path());
+        if (hasKeys) {
+            FieldBytes.write(out, known.toText().getBytes(UTF_8));
+        } else {
+            out.writeLong(known.nonce());
+            out.writeLong(known.path());
+        }
         if (!Arrays.equals(content.headers(), serdeHeaders)) {
             FieldBytes.write(out, content.headers());
         }
@@ -101,7 +108,7 @@ record PendingRow(
     static PendingRow decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         byte type = in.get();
-        if (type != NumberedRows.PLAIN_RECORD && type != NumberedRows.RECORD) {
+        if (type != NumberedRows.PLAIN_RECORD && type != NumberedRows.RECORD && type != NumberedRows.RECORD_WITH_KEYS) {
             throw new ProcessorStateException("a pending record has format " + type + ", which a later release wrote");
         }
         long sequence = in.getLong();
@@ -114,13 +121,24 @@ record PendingRow(
         long inputMs = in.getLong();
         byte place = in.get();
         Content inline = place == INPUT_INLINE ? Content.read(in) : null;
-        Derivation derivation = in.hasRemaining() ? new Derivation(in.getLong(), in.getLong()) : null;
+        Derivation derivation = in.hasRemaining() ? readDerivation(type, in) : null;
         Content own = in.hasRemaining() ? serialized.withHeaders(FieldBytes.readHeaders(in)) : serialized;
-        var inputId = new InputId(partition, offset, inputMs, derivation == null ? 0 : derivation.nonce());
+        var inputId = new InputId(partition, offset, inputMs, derivation == null ? 0 : inputNonceOf(derivation));
         Content original = in.hasRemaining() ? Content.read(in) : own;
         Content input = place == INPUT_IS_THE_RECORD ? original : inline;
         return new PendingRow(
                 sequence, derivation, ordinal, timestamp, own, serialized.headers(), inputId, input, number, original);
+    }
+
+    private static Derivation readDerivation(byte type, ByteBuffer in) {
+        return type == NumberedRows.RECORD_WITH_KEYS
+                ? Derivation.parse(new String(requireNonNull(FieldBytes.readBytes(in)), UTF_8))
+                : new Derivation(in.getLong(), in.getLong());
+    }
+
+    /** A replayed input has its own headers, and records of the original may still be pending. */
+    static long inputNonceOf(Derivation derivation) {
+        return derivation.nonce() ^ derivation.replay();
     }
 
     /** Returns a row with other serialized content. It keeps its input, and its idempotency key, which a service may have seen. */
@@ -139,10 +157,11 @@ record PendingRow(
         if (in.position(in.position() + 2 * Long.BYTES).get() == INPUT_INLINE) {
             Content.read(in);
         }
+        readDerivation(row[0], in);
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(row, 0, CONTENT_AT);
         serialized.write(out);
-        out.write(row, originAt, in.position() + 2 * Long.BYTES - originAt);
+        out.write(row, originAt, in.position() - originAt);
         FieldBytes.write(out, old.content.headers());
         old.original.write(out);
         return out.toByteArray();
@@ -181,20 +200,22 @@ record PendingRow(
         return Hashing.murmur3_128().hashBytes(out.toByteArray());
     }
 
-    /** Returns the derivation of the record's result; null if the record has none to continue. */
-    @Nullable
     Derivation derivationOfResult(String operator) {
-        if (derivation == null) {
-            return null;
-        }
-        Hasher path =
-                Hashing.murmur3_128().newHasher().putLong(derivation.path()).putInt(ordinal);
-        return new Derivation(
-                derivation.nonce(), path.putUnencodedChars(operator).hash().asLong());
+        // The key of a row of the first release has no nonce, so a replay must have none either.
+        Derivation own = derivation != null ? derivation : new Derivation(0, sequence);
+        Hasher path = Hashing.murmur3_128().newHasher().putLong(own.path()).putInt(ordinal);
+        return own.withPath(path.putUnencodedChars(operator).hash().asLong());
+    }
+
+    /** Returns the key that the record had before its replay, if that is known, and otherwise a new one. */
+    String idempotencyKey(String operator, TopicPartition changelog) {
+        Derivation ofResult = derivationOfResult(operator);
+        String kept = ofResult.keys().get().get(ofResult.path());
+        return kept != null ? kept : hash(changelog);
     }
 
     /** Returns a hash of the record and its origin. Services remember it, so it must never change for a stored row. */
-    String idempotencyKey(TopicPartition changelog) {
+    private String hash(TopicPartition changelog) {
         String scope = changelog.topic() + " " + (partition < 0 ? changelog.partition() : partition);
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         FieldBytes.write(out, (scope + " " + inputId.partition()).getBytes(UTF_8));

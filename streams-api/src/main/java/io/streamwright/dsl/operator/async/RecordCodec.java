@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.async;
 
+import com.google.common.hash.Hashing;
 import io.streamwright.kstream.AsyncCall;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Record;
@@ -24,12 +25,10 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     private final Serializer<V> valueWriter;
     private final Deserializer<K> keyReader;
     private final Deserializer<V> valueReader;
+    private final String store;
     private final String topic;
     /** Tells the idempotency keys from those of other operators and tasks; null if the calls have none. */
     private final @Nullable TopicPartition scope;
-
-    private @Nullable Derivation lastWork;
-    private int ordinal;
 
     @SuppressWarnings("unchecked") // the default serdes have no static type
     RecordCodec(ProcessingContext context, CallOperator<K, V> operator) {
@@ -42,6 +41,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
         this.valueWriter = values.serializer();
         this.keyReader = keys.deserializer();
         this.valueReader = values.deserializer();
+        this.store = operator.store();
         this.topic = context.applicationId() + "-" + operator.store() + "-changelog";
         this.scope = operator.options().hasIdempotencyKey()
                 ? new TopicPartition(topic, context.taskId().partition())
@@ -49,18 +49,16 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /** Serializes a record of the task's current unit of work. */
-    @SuppressWarnings("ReferenceEquality") // the instance identifies the unit
     PendingRow write(Record<K, V> record, OperatorWork.Host host, long sequence) {
         Headers headers = new RecordHeaders(record.headerArray());
         byte[] key = record.key() == null ? null : keyWriter.serialize(topic, headers, record.key());
         byte[] value = record.value() == null ? null : valueWriter.serialize(topic, headers, record.value());
         var content = new Content(key, value, record.headerArray());
         Derivation work = host.derivation();
-        ordinal = work == lastWork ? ordinal + 1 : 0;
-        lastWork = work;
+        int ordinal = host.nextOrdinal();
         RawInput read = host.input();
         RawInput input = read != null ? read : asInput(content.withHeaders(headers.toArray()));
-        Derivation derivation = read != null ? work : new Derivation(host.nonce(), work.path());
+        Derivation derivation = read != null ? work : new Derivation(nonceOf(work, ordinal), work.path());
         return new PendingRow(
                 sequence,
                 derivation,
@@ -68,10 +66,31 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
                 record.timestamp(),
                 content,
                 headers.toArray(),
-                new InputId(input.partition(), input.offset(), input.timestamp(), derivation.nonce()),
+                new InputId(input.partition(), input.offset(), input.timestamp(), PendingRow.inputNonceOf(derivation)),
                 new Content(input.key(), input.value(), input.headers()),
                 input.partition() == null ? -1 : input.partition().partition(),
                 content);
+    }
+
+    /** A record without an input stands in for one, so it needs a nonce of its own. A replay arrives at the same one. */
+    private long nonceOf(Derivation work, int ordinal) {
+        return Hashing.murmur3_128()
+                .newHasher()
+                .putLong(work.nonce())
+                .putLong(work.path())
+                .putInt(ordinal)
+                .putUnencodedChars(store)
+                .hash()
+                .asLong();
+    }
+
+    /** Returns the derivation of a record's result, which has the record's idempotency key. */
+    Derivation derivationOfResult(PendingRow row) {
+        Derivation derivation = row.derivationOfResult(store);
+        TopicPartition changelog = scope;
+        return changelog == null
+                ? derivation
+                : derivation.withKey(() -> row.idempotencyKey(store, changelog));
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
@@ -100,7 +119,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     AsyncCall<K, V> call(PendingRow row, int attempt) {
-        return new Attempt<>(key(row), value(row), attempt, row, scope);
+        return new Attempt<>(key(row), value(row), attempt, row, store, scope);
     }
 
     private record Attempt<K extends @Nullable Object, V extends @Nullable Object>(
@@ -108,6 +127,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
             V value,
             int attempt,
             PendingRow row,
+            String store,
             @Nullable TopicPartition scope) implements AsyncCall<K, V> {
         @Override
         public String idempotencyKey() {
@@ -115,7 +135,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
                 throw new IllegalStateException(
                         "the call has no idempotency key; remove Async.withoutIdempotencyKey()");
             }
-            return row.idempotencyKey(scope);
+            return row.idempotencyKey(store, scope);
         }
     }
 }

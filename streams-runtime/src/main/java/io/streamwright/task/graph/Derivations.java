@@ -1,0 +1,78 @@
+package io.streamwright.task.graph;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.hash.Hashing;
+import io.streamwright.loop.Nonces;
+import io.streamwright.topology.Derivation;
+import io.streamwright.topology.HeldResult;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a task's current unit of work its {@link Derivation} when that is first needed. Confined to the task's thread. */
+public final class Derivations {
+    private final Cursor cursor;
+    private final Predicate<String> isInternalTopic;
+    private @Nullable Derivation replayed;
+
+    Derivations(Cursor cursor, Predicate<String> isInternalTopic) {
+        this.cursor = cursor;
+        this.isInternalTopic = isInternalTopic;
+    }
+
+    public Derivation current() {
+        return unit().derivation;
+    }
+
+    /** Counts a record for a node, and returns how many the node had received from the current unit. */
+    int nextOrdinal(GraphNode node) {
+        return unit().received.add(node, 1);
+    }
+
+    /** Returns a new derivation for a record of a partition; null stands for work without an input record. */
+    public Derivation startingAt(@Nullable TopicPartition input) {
+        // After a reset, an internal topic has other records at the same offsets.
+        return new Derivation(input == null || isInternalTopic.test(input.topic()) ? Nonces.next() : 0, 0);
+    }
+
+    /** Runs work on a replayed input record, which has the given derivation. */
+    public <T> T continuing(Derivation derivation, Supplier<T> work) {
+        replayed = derivation;
+        try {
+            return work.get();
+        } finally {
+            replayed = null;
+        }
+    }
+
+    private Unit unit() {
+        Unit unit = cursor.unit();
+        if (unit == null) {
+            unit = new Unit(newDerivation());
+            cursor.unit(unit);
+        }
+        return unit;
+    }
+
+    private Derivation newDerivation() {
+        Supplier<HeldResult> held = cursor.held();
+        if (held != null) {
+            return new Derivation(
+                    Nonces.next(),
+                    Hashing.farmHashFingerprint64().hashBytes(held.get().id()).asLong());
+        }
+        return replayed != null && cursor.raw() != null ? replayed : startingAt(cursor.partition());
+    }
+
+    /** A unit of work, and how many records it has given to each operator that makes calls. */
+    static final class Unit {
+        private final Derivation derivation;
+        private final Multiset<GraphNode> received = HashMultiset.create(1);
+
+        Unit(Derivation derivation) {
+            this.derivation = derivation;
+        }
+    }
+}

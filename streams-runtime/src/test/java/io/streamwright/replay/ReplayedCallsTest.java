@@ -1,0 +1,145 @@
+package io.streamwright.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.AsyncCall;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Repartitioned;
+import io.streamwright.runtime.AppHarness;
+import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.runtime.StreamsApp;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replay keeps idempotency keys. One record fails twice, and is replayed after each failure. */
+final class ReplayedCallsTest {
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final KStream<String, String> input = builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()));
+    private final Map<String, List<String>> keysByCall = new ConcurrentHashMap<>();
+    private final AtomicInteger failures = new AtomicInteger();
+    private final AtomicInteger version = new AtomicInteger();
+    private AppHarness harness;
+
+    @BeforeEach
+    void createTopics(@TempDir(factory = InMemoryTempDir.class) Path directory) {
+        harness = new AppHarness(directory);
+        List.of("in", "dead").forEach(topic -> harness.createTopic(topic, 1));
+    }
+
+    @AfterEach
+    void close() {
+        harness.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"step", "record"})
+    void callBehindRepartitionAndFlatMap_allCallsKeepTheirKeys(String scope) {
+        call("charge", "b", repartitioned().flatMapValues(value -> List.of("a", "b", "c")));
+
+        assertKeysAreKept(scope, "charge a", "charge b", "charge c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, step", "false, record"})
+    void recordsOfTwoCallsChange_bothKeepTheirKeys(boolean repartitions, String scope) {
+        KStream<String, String> stamped =
+                (repartitions ? repartitioned() : input).mapValues(value -> value + version.incrementAndGet());
+        call("charge", "a", call("reserve", "none", stamped));
+
+        assertKeysAreKept(scope, "reserve a", "charge a");
+    }
+
+    @Test
+    void stepBehindTheCallFails_callKeepsItsKey() {
+        call("charge", "none", repartitioned()).foreach((key, value) -> failTwice());
+
+        assertKeysAreKept("record", "charge a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherBranchFails_callKeepsItsKey(boolean isDelayed) {
+        KStream<String, String> fork =
+                isDelayed ? input.delay(Delayed.inWallClockTime(Duration.ofMillis(1))) : repartitioned();
+        call("charge", "none", fork);
+        fork.foreach((key, value) -> failTwice());
+
+        assertKeysAreKept("step", "charge a");
+    }
+
+    private KStream<String, String> repartitioned() {
+        return input.repartition(Repartitioned.with(Serdes.String(), Serdes.String()));
+    }
+
+    private KStream<String, String> call(String name, String timingOut, KStream<String, String> stream) {
+        return stream.mapValuesBlocking(
+                (String key, String value, AsyncCall<?, ?> call) -> {
+                    keysByCall
+                            .computeIfAbsent(name + " " + value.charAt(0), _ -> new CopyOnWriteArrayList<>())
+                            .add(call.idempotencyKey());
+                    if (value.startsWith(timingOut) && failures.incrementAndGet() <= 2) {
+                        throw new SocketTimeoutException("no response");
+                    }
+                    return value;
+                },
+                Async.with(Serdes.String(), Serdes.String()).withName(name).withMaxAttempts(1));
+    }
+
+    private void failTwice() {
+        if (failures.incrementAndGet() <= 2) {
+            throw new IllegalArgumentException("a bug");
+        }
+    }
+
+    private void assertKeysAreKept(String scope, String... calls) {
+        Properties settings = harness.settings(
+                "errors.skip.scope",
+                scope,
+                "errors.dead.letter.queue.topic.name",
+                "dead",
+                "deserialization.exception.handler",
+                LogAndContinueExceptionHandler.class.getName(),
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName());
+        harness.write("in", "ann", "a");
+        try (StreamsApp app = harness.app(builder.build(settings), settings)) {
+            app.start();
+            for (int deadLetters : new int[] {1, 2}) {
+                await().atMost(AppHarness.LONG)
+                        .until(() -> harness.readBytes("dead").size() == deadLetters);
+                assertThat(DeadLetterQueue.of(settings).replay(_ -> true)).isEqualTo(1);
+            }
+            await().atMost(AppHarness.LONG)
+                    .until(() -> keysByCall.values().stream().allMatch(keys -> keys.size() >= 3));
+        }
+
+        assertThat(keysByCall).containsOnlyKeys(calls);
+        assertThat(keysByCall)
+                .allSatisfy(
+                        (call, keys) -> assertThat(Set.copyOf(keys)).as(call).hasSize(1));
+        assertThat(keysByCall.values()).extracting(List::getFirst).doesNotHaveDuplicates();
+    }
+}
