@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -18,10 +20,14 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import com.google.common.primitives.Primitives;
 import io.streamwright.errors.UnusableSerdeException;
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -30,7 +36,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes one type as UTF-8 JSON with Jackson 2. Null stays null, so tombstones are preserved. Thread-safe.
+ * Serializes one type as UTF-8 JSON with Jackson 2, from 2.16. Null stays null, so tombstones are preserved. Thread-safe.
  *
  * <p>Without a mapper of your own, it ignores unknown fields, rejects trailing content, and registers the Jackson modules
  * on the class path. With {@code jackson-datatype-jsr310} it writes dates in ISO-8601. It rejects a value that would
@@ -40,6 +46,19 @@ import org.jspecify.annotations.Nullable;
  * that stored values stay readable when their class gains a field.
  *
  * <p>A type that Jackson cannot handle, for example for lack of a module, causes an {@link UnusableSerdeException}.
+ *
+ * <p>A value past one of these limits causes a {@link SerializationException}, when it is written as well as when it is read. A mapper of
+ * your own has the limits of its {@link StreamReadConstraints}.
+ *
+ * <ul>
+ *   <li>A number has at most 1,000 digits, so round a {@code BigDecimal} that is multiplied again and again.
+ *   <li>A string has at most 20 million characters, and a field name or map key 50,000.
+ *   <li>Objects and arrays are nested at most 500 deep, with any mapper; input may have up to 1,000 levels. A recursive class also needs
+ *       room on the thread's stack, which by default suffices for 300 levels.
+ * </ul>
+ *
+ * <p>A value of an interface or abstract class can be read only if that type has {@code JsonTypeInfo}. Give a generic class with its
+ * type arguments, as a {@link TypeReference}.
  *
  * <p>Keys are compared as bytes, so a key type should contain no unordered map or set. For {@code default.value.serde},
  * write a subclass whose constructor passes the type.
@@ -58,10 +77,13 @@ public class JsonSerde<T> implements Serde<T> {
     /** How Jackson reports a field that occurs twice in the JSON for a record: as an error in the definition of the class. */
     private static final String REPEATED_FIELD = "No fallback setter";
 
+    private static final int MAX_WRITTEN_DEPTH = 500;
+
     private final boolean acceptsNull;
     private final Class<?> rawType;
     private final ObjectReader reader;
-    private final ObjectWriter writer;
+    private final Function<Class<?>, ObjectWriter> writers;
+    private final StreamReadConstraints limits;
     private final @Nullable Consumer<ObjectNode> migration;
 
     /** Creates a serde for a class, such as a record. */
@@ -88,8 +110,8 @@ public class JsonSerde<T> implements Serde<T> {
         this.acceptsNull = acceptsNull;
         this.rawType = Primitives.wrap(type.getRawClass());
         this.reader = mapper.readerFor(type);
-        // Elements need the declared type for their type ids. Elsewhere it would hide the properties of a subtype.
-        this.writer = type.hasGenericTypes() && type.isContainerType() ? mapper.writerFor(type) : mapper.writer();
+        this.writers = writersOf(type, mapper);
+        this.limits = mapper.getFactory().streamReadConstraints();
         this.migration = null;
     }
 
@@ -97,7 +119,8 @@ public class JsonSerde<T> implements Serde<T> {
         this.acceptsNull = base.acceptsNull;
         this.rawType = base.rawType;
         this.reader = base.reader;
-        this.writer = base.writer;
+        this.writers = base.writers;
+        this.limits = base.limits;
         this.migration = migration;
     }
 
@@ -126,6 +149,22 @@ public class JsonSerde<T> implements Serde<T> {
         return new JsonSerde<>(this, migration == null ? step : migration.andThen(step));
     }
 
+    /**
+     * Returns the writer for each class of value. Type ids need the declared type arguments, but the declared class would hide the
+     * properties of a subtype.
+     */
+    private static Function<Class<?>, ObjectWriter> writersOf(JavaType type, ObjectMapper mapper) {
+        if (!type.hasGenericTypes() || type.isContainerType()) {
+            ObjectWriter forAll = type.hasGenericTypes() ? mapper.writerFor(type) : mapper.writer();
+            return _ -> forAll;
+        }
+        // A writer that fetches eagerly forgets the type arguments of a root that has a type id itself.
+        ObjectWriter lazy = mapper.writer().without(SerializationFeature.EAGER_SERIALIZER_FETCH);
+        Map<Class<?>, ObjectWriter> known = new ConcurrentHashMap<>();
+        return actual -> known.computeIfAbsent(
+                actual, _ -> lazy.forType(mapper.getTypeFactory().constructSpecializedType(type, actual, true)));
+    }
+
     private static ObjectMapper newMapper() {
         return new ObjectMapper()
                 .registerModules(ObjectMapper.findModules(JsonSerde.class.getClassLoader()))
@@ -148,12 +187,45 @@ public class JsonSerde<T> implements Serde<T> {
     }
 
     private byte @Nullable [] serialize(String topic, @Nullable T value) {
+        if (value == null) {
+            return null;
+        }
         try {
             // The engine reports a ClassCastException as a wrong serde, which no handler may skip.
-            return value == null ? null : writer.writeValueAsBytes(rawType.cast(value));
+            byte[] json = writers.apply(rawType.cast(value).getClass()).writeValueAsBytes(value);
+            requireWithinLimits(json);
+            return json;
         } catch (IOException e) {
             throw failure("serialize", topic, e);
+        } catch (StackOverflowError _) {
+            throw failure("serialize", topic, tooDeep());
         }
+    }
+
+    /** Lets the reader judge a document that is near one of its limits. */
+    private void requireWithinLimits(byte[] json) throws IOException {
+        JsonExtent extent = JsonExtent.of(json);
+        if (extent.depth() > MAX_WRITTEN_DEPTH) {
+            throw new StreamConstraintsException(
+                    "the value is nested " + extent.depth() + " deep, and the limit is " + MAX_WRITTEN_DEPTH);
+        }
+        limits.validateDocumentLength(json.length);
+        if (extent.mayExceed(limits)) {
+            try {
+                reader.readValue(json);
+            } catch (IOException unreadable) {
+                // Any other error is one of the type, which need not be readable if it only goes to an output.
+                if (Throwables.getCausalChain(unreadable).stream()
+                        .anyMatch(StreamConstraintsException.class::isInstance)) {
+                    throw unreadable;
+                }
+            }
+        }
+    }
+
+    /** Replaces the error, which would stop the application. Its stack trace shows nothing but Jackson's recursion. */
+    private static IOException tooDeep() {
+        return new StreamConstraintsException("the value is nested too deeply for the thread's stack");
     }
 
     private @Nullable T deserialize(String topic, byte @Nullable [] json) {
@@ -165,6 +237,8 @@ public class JsonSerde<T> implements Serde<T> {
             return value;
         } catch (IOException e) {
             throw failure("deserialize", topic, e);
+        } catch (StackOverflowError _) {
+            throw failure("deserialize", topic, tooDeep());
         }
     }
 
@@ -185,11 +259,12 @@ public class JsonSerde<T> implements Serde<T> {
     }
 
     private SerializationException failure(String verb, String topic, IOException cause) {
-        String message =
-                "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": " + reason(cause);
-        return cause instanceof InvalidDefinitionException && !message.contains(REPEATED_FIELD)
-                ? new UnusableSerdeException(message, cause)
-                : new SerializationException(message, cause);
+        String reason = reason(cause);
+        String message = "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": "
+                + ShortErrors.cut(reason);
+        return cause instanceof InvalidDefinitionException && !reason.contains(REPEATED_FIELD)
+                ? new UnusableSerdeException(message, ShortErrors.cut(cause))
+                : new SerializationException(message, ShortErrors.cut(cause));
     }
 
     /** Returns Jackson's message on one line, with the path of the field in place of its description of the source. */

@@ -10,10 +10,14 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.google.common.base.Throwables;
 import io.streamwright.errors.UnusableSerdeException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
@@ -55,6 +59,114 @@ final class JsonSerdeTest {
         assertRoundTrip(orders, new Order("Köln"));
         assertRoundTrip(new JsonSerde<>(Event.class), new Paid(5));
         assertRoundTrip(new JsonSerde<>(new TypeReference<List<Event>>() {}), List.of(new Paid(5)));
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Debit.class, name = "debit"),
+        @JsonSubTypes.Type(value = Credit.class, name = "credit")
+    })
+    sealed interface Entry {}
+
+    record Debit(long cents) implements Entry {}
+
+    record Credit(long cents) implements Entry {}
+
+    record Stamped<T>(long at, T value) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Found.class, name = "found"),
+        @JsonSubTypes.Type(value = Missing.class, name = "missing")
+    })
+    sealed interface Lookup<T> {}
+
+    record Found<T>(T value) implements Lookup<T> {}
+
+    record Missing<T>(String reason) implements Lookup<T> {}
+
+    record Chain(@Nullable Chain next) {}
+
+    record Typed(
+            long number,
+            Thread.@Nullable State state,
+            @Nullable Map<Integer, String> byNumber) {}
+
+    @Test
+    void genericTypesAroundSubtypes_roundTrip() {
+        for (Entry entry : List.of(new Debit(5), new Credit(5))) {
+            var stamped = new Stamped<>(1, entry);
+            assertRoundTrip(new JsonSerde<>(new TypeReference<Stamped<Entry>>() {}), stamped);
+            assertRoundTrip(JsonSerde.strict(new TypeReference<Stamped<Entry>>() {}), stamped);
+            assertRoundTrip(new JsonSerde<>(new TypeReference<List<Stamped<Entry>>>() {}), List.of(stamped));
+            assertRoundTrip(
+                    new JsonSerde<>(new TypeReference<Stamped<List<Entry>>>() {}), new Stamped<>(1, List.of(entry)));
+            assertRoundTrip(new JsonSerde<>(new TypeReference<Lookup<Stamped<Entry>>>() {}), new Found<>(stamped));
+        }
+        assertRoundTrip(new JsonSerde<>(new TypeReference<Lookup<Entry>>() {}), new Missing<>("gone"));
+        assertRoundTrip(new JsonSerde<>(new TypeReference<Stamped<Debit>>() {}), new Stamped<>(1, new Debit(5)));
+    }
+
+    @Test
+    void genericTypeWithoutTypeIds_keepsThePropertiesOfASubtype() {
+        var serde = new JsonSerde<>(new TypeReference<Stamped<Record>>() {});
+
+        assertThat(serde.serializer().serialize("t", new Stamped<>(1, new Order("a"))))
+                .asString(UTF_8)
+                .isEqualTo("{\"at\":1,\"value\":{\"shopName\":\"a\"}}");
+    }
+
+    @Test
+    void inputTooDeepForTheStack_isAnOrdinaryError() throws Exception {
+        byte[] json = ("{\"next\":".repeat(990) + "null" + "}".repeat(990)).getBytes(UTF_8);
+        for (Serde<Chain> serde : List.of(new JsonSerde<>(Chain.class), JsonSerde.strict(Chain.class))) {
+            serde.deserializer().deserialize("t", "{\"next\":{}}".getBytes(UTF_8)); // loads the classes
+            var read = new FutureTask<>(
+                    () -> catchThrowable(() -> serde.deserializer().deserialize("t", json)));
+            Thread.ofPlatform().stackSize(160 << 10).start(read);
+
+            assertThat(read.get()).isInstanceOf(SerializationException.class).hasMessageContaining("nested too deeply");
+        }
+    }
+
+    @Test
+    void valuePastALimitOfTheReader_isNotWritten() {
+        assertRefused(new JsonSerde<>(BigDecimal.class), new BigDecimal("1.01").pow(600));
+        assertRefused(
+                new JsonSerde<>(new TypeReference<Stamped<BigInteger>>() {}),
+                new Stamped<>(1, BigInteger.TEN.pow(1_000)));
+        assertRefused(orders, new Order("x".repeat(20_000_001)));
+        assertRefused(new JsonSerde<>(new TypeReference<Map<String, Long>>() {}), Map.of("\"".repeat(50_001), 1L));
+        assertRefused(new JsonSerde<>(Chain.class), chainOf(501));
+    }
+
+    @Test
+    void valueNearALimit_roundTrips() {
+        assertRoundTrip(new JsonSerde<>(BigInteger.class), BigInteger.TEN.pow(999));
+        assertRoundTrip(orders, new Order("1".repeat(60_000) + "\"" + "[".repeat(600)));
+        assertRoundTrip(new JsonSerde<>(Chain.class), chainOf(300));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'number':'%s'}", "{'state':'%s'}", "{'byNumber':{'%.40000s':''}}"})
+    void hugeText_isNotQuotedWhole(String shape) {
+        byte[] json = shape.replace('\'', '"').formatted("x".repeat(900_000)).getBytes(UTF_8);
+
+        Throwable error =
+                catchThrowable(() -> new JsonSerde<>(Typed.class).deserializer().deserialize("t", json));
+
+        assertThat(error).isInstanceOf(SerializationException.class).hasMessageContaining("field ");
+        assertThat(Throwables.getCausalChain(error))
+                .allMatch(cause -> cause.toString().length() < 1_300);
+    }
+
+    private static Chain chainOf(int depth) {
+        return new Chain(depth == 1 ? null : chainOf(depth - 1));
+    }
+
+    private static <T> void assertRefused(Serde<T> serde, T value) {
+        assertThatThrownBy(() -> serde.serializer().serialize("t", value))
+                .isExactlyInstanceOf(SerializationException.class);
     }
 
     @Test
