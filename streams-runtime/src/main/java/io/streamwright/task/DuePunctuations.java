@@ -92,7 +92,7 @@ final class DuePunctuations {
             punctuator.punctuate(time);
             timer.stop(start);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
-            faults.unprocessed(context.faultContext(node), null, e);
+            faults.unpunctuated(context.faultContext(node), e);
         }
         faults.check();
         context.cursor().moveTo(null);

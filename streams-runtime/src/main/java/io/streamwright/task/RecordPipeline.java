@@ -182,7 +182,8 @@ final class RecordPipeline implements TransactionParticipant {
                         && inputs.mayProcess(nowMs)
                         && (tables == null || tables.mayProcess()))
                 || punctuations.untilWallClockMs() == 0
-                || offsets.anyKeeper(OffsetKeeper::needsCommit);
+                || offsets.anyKeeper(OffsetKeeper::needsCommit)
+                || faults.isInTrial();
     }
 
     /**
@@ -206,6 +207,12 @@ final class RecordPipeline implements TransactionParticipant {
      */
     boolean process(long nowMs, long deadlineMs) {
         long recordsBefore = accounts.records();
+        work(nowMs, deadlineMs);
+        faults.endTrial();
+        return accounts.records() > recordsBefore;
+    }
+
+    private void work(long nowMs, long deadlineMs) {
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
@@ -214,11 +221,11 @@ final class RecordPipeline implements TransactionParticipant {
             context.requestCommit();
         }
         if (sources.runExclusive(nowMs, deadlineMs)) {
-            return false;
+            return;
         }
         punctuations.byWallClock();
         if (budget.isIsolating()) {
-            return false;
+            return;
         }
         boolean takesInput = sources.runBeforeRecords(nowMs, deadlineMs);
         int clockStride = 1;
@@ -231,7 +238,6 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.clocks().isPaused()) {
             context.requestCommit(); // the commit continues the emission
         }
-        return accounts.records() > recordsBefore;
     }
 
     /** Forwards every update of a table, also those that processors have written. */
@@ -293,7 +299,7 @@ final class RecordPipeline implements TransactionParticipant {
                 return false;
             }
             if (--untilClock == 0) {
-                if (context.clock().monotonicMs() >= deadlineMs) {
+                if (context.clock().monotonicMs() >= deadlineMs && !faults.isInTrial()) {
                     return false;
                 }
                 untilClock = clockStride;
@@ -405,6 +411,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (steps != null) {
             steps.work.beforeCommit(context);
         }
+        faults.endTrial();
     }
 
     private void flush(Runnable emission) {

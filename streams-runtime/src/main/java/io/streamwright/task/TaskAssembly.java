@@ -6,6 +6,7 @@ import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.Suspects;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
@@ -69,6 +70,7 @@ public record TaskAssembly(
             TimestampExtractor extractor = settings.newExtractor().get();
             RecordFaults faults = context.rollback().register(faults(definition, environment, handlers, output));
             var graph = new ProcessorGraph(definition.subTopology(), context, output, faults, extractor);
+            faults.awaitOutagesWith(new Suspects(graph.counters(), context::requestCommit, environment.clock()));
             TaskInputs inputs = inputs(definition, environment, graph);
             var budget = new TransactionBudget(context, settings, faults, resources.writer());
             var feeds = new StoreFeeds(definition, settings, context, configured, extractor);

@@ -76,8 +76,7 @@ final class TransactionBudget {
     boolean isFullAfterRecord() {
         Setbacks setbacks = context.setbacksIfAny();
         return writer.isFull()
-                || context.isCommitRequested()
-                || size.isFull()
+                || ((context.isCommitRequested() || size.isFull()) && !faults.isInTrial())
                 || (setbacks != null && setbacks.mustCommit())
                 || isFullAfterLargeWrites();
     }

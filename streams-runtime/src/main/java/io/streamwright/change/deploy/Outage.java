@@ -3,7 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.base.Throwables;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.loop.Clock;
-import org.apache.kafka.common.errors.RetriableException;
+import io.streamwright.topology.NetworkFailures;
 
 /** Decides whether the failure of a deserializer may be that of a service. The stores of one start share it. Confined to one thread. */
 final class Outage {
@@ -24,9 +24,9 @@ final class Outage {
     /** Without a classifier of the user's, a registry that is down looks like a schema that does not fit. */
     boolean explains(Throwable error, boolean mayNeedServer) {
         boolean explains = (mayNeedServer && classifier.equals(ErrorClassifier.standard()))
+                || NetworkFailures.isIn(error)
                 || Throwables.getCausalChain(error).stream()
-                        .anyMatch(cause -> cause instanceof RetriableException
-                                || classifier.ownCategory(cause).isPresent());
+                        .anyMatch(cause -> classifier.ownCategory(cause).isPresent());
         isSuspected |= explains;
         return explains;
     }

@@ -9,9 +9,7 @@ import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.output.Output;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
+import io.streamwright.topology.NetworkFailures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +17,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +93,7 @@ public final class FeedHandlers {
             case OBEY -> handler.getAsBoolean();
             case ASK -> {
                 boolean skips = askOnce(at, error, handler);
-                held = skips && isOfNetwork(error) ? error : null;
+                held = skips && NetworkFailures.isIn(error) ? error : null;
                 yield skips && held == null;
             }
             case SKIP -> true;
@@ -118,16 +114,6 @@ public final class FeedHandlers {
                 at.processorNodeId(),
                 Causes.of(error).<Class<?>>map(Throwable::getClass).toList());
         return skippable.contains(failure) || (handler.getAsBoolean() && skippable.add(failure));
-    }
-
-    /** Returns whether an error comes from the network. Another record proves nothing then, since its schema may be cached. */
-    public static boolean isOfNetwork(Exception error) {
-        return Causes.of(error)
-                .anyMatch(cause -> cause instanceof SocketException
-                        || cause instanceof SocketTimeoutException
-                        || cause instanceof UnknownHostException
-                        || cause instanceof TimeoutException
-                        || cause instanceof DisconnectException);
     }
 
     /** Returns the application's handler inside {@code handler} if that is an adapter; otherwise {@code handler}. */

@@ -20,10 +20,12 @@ import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.task.fault.FaultListener.Fate;
+import io.streamwright.task.fault.Suspects.Control;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.NetworkFailures;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.RewindException;
 import java.util.ArrayList;
@@ -59,6 +61,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Failures of the log, which the transaction handles.
+ *   <li>Failures of the network, until {@link Suspects} finds their record at fault.
  *   <li>Store failures, since continuing would use wrong data.
  *   <li>A {@code ClassCastException} in a sink or a direct child of a source, since a wrong serde would cause it for
  *       every record.
@@ -90,6 +93,9 @@ public final class RecordFaults implements TransactionalState {
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
+
+    /** Null for a store that loads, whose {@link FeedHandlers} hold failures back. */
+    private @Nullable Suspects suspects;
 
     private BooleanSupplier lacksOffsets = () -> false;
 
@@ -133,6 +139,24 @@ public final class RecordFaults implements TransactionalState {
         lacksOffsets = hasHandedRecords;
     }
 
+    /** Makes failures of the network retriable. */
+    public void awaitOutagesWith(Suspects ofTask) {
+        suspects = ofTask;
+    }
+
+    /** Returns whether the task passes over failures in search of a control, and so must not commit. */
+    public boolean isInTrial() {
+        return suspects != null && suspects.isInTrial();
+    }
+
+    /** Ends the transaction if it is a trial. */
+    public void endTrial() {
+        LogCallFailedException end = suspects == null ? null : suspects.endOfTrial();
+        if (end != null) {
+            throw unwind(end);
+        }
+    }
+
     /** Returns whether the task works on records that have no offsets, and so can blame none. */
     public boolean isPostponing() {
         return lacksOffsets.getAsBoolean();
@@ -173,7 +197,9 @@ public final class RecordFaults implements TransactionalState {
     }
 
     public void unitEnded() {
-        runningUnits--;
+        if (--runningUnits == 0 && suspects != null && suspects.hasControlPassed()) {
+            unwinding = suspects.endOfTrial();
+        }
     }
 
     /** Returns the handlers' decisions on the unit that has ended, whose dead letters the caller must {@link #write}. */
@@ -223,9 +249,8 @@ public final class RecordFaults implements TransactionalState {
 
     /** Throws if the error must not reach a handler or fail the task. */
     private void requireHandling(Exception error) {
-        if (unwinding == null
-                && isContaining
-                && Causes.of(error).noneMatch(ProcessorStateException.class::isInstance)) {
+        endTrial();
+        if (unwinding == null && isContaining && !isOfStore(error)) {
             unwinding = new ContainedException(error);
         }
         if (unwinding == null && lacksOffsets.getAsBoolean()) {
@@ -254,8 +279,11 @@ public final class RecordFaults implements TransactionalState {
      */
     public void unreadable(
             FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, String remedy, Exception error) {
-        classify(at, error);
+        applyOwnCategory(at, error);
         checkSerde(FaultKind.DESERIALIZATION, at, error);
+        if (passesOver(at, Control.ofRecord(record.key()), error)) {
+            return;
+        }
         DeserializationExceptionHandler handler = handlers.deserialization();
         DeserializationExceptionHandler.Response response = ask(
                 FaultKind.DESERIALIZATION,
@@ -276,8 +304,37 @@ public final class RecordFaults implements TransactionalState {
         }
     }
 
-    /** Fails the transaction, and not the record, if the application has given the error a category. */
+    /** Fails the transaction for an error that no record can be blamed for, if it has a category or is one of the network. */
     public void classify(FaultContext at, Exception error) {
+        applyOwnCategory(at, error);
+        if (!isOfStore(error) && NetworkFailures.isIn(error)) {
+            throw unwind(Suspects.retriable(at, error));
+        }
+    }
+
+    /** Returns true if a trial passes over a failure, and false if it is for the handler. Throws if it may be an outage. */
+    private boolean passesOver(FaultContext at, Control control, Exception error) {
+        if (suspects == null || isContaining || isPostponing()) {
+            return false;
+        }
+        if (NetworkFailures.isIn(error) && suspects.failed(at, control, error)) {
+            throw unwind(Suspects.retriable(at, error));
+        }
+        return suspects.passOver(); // at its limit, the trial ends before a handler is asked
+    }
+
+    private static boolean isOfStore(Exception error) {
+        return Causes.of(error).anyMatch(ProcessorStateException.class::isInstance);
+    }
+
+    private void recordFailed(FaultContext at) {
+        if (suspects != null) {
+            suspects.recordFailedAt(at.processorNodeId());
+        }
+    }
+
+    /** Fails the transaction, and not the record, if the application has given the error a category. */
+    private void applyOwnCategory(FaultContext at, Exception error) {
         for (Exception cause : Causes.of(error, Exception.class).toList()) {
             Optional<ErrorCategory> category = ownCategory(at, cause);
             if (category.isPresent()) {
@@ -305,8 +362,11 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the task must fail
      */
     public void undated(FaultContext at, Record<?, ?> record, Exception error) {
-        classify(at, error);
+        applyOwnCategory(at, error);
         checkSerde(FaultKind.PROCESSING, at, error);
+        if (passesOver(at, Control.ofRecord(record.key()), error)) {
+            return;
+        }
         try {
             askProcessingHandler(
                     at,
@@ -328,6 +388,18 @@ public final class RecordFaults implements TransactionalState {
      * @throws LogCallFailedException if the log failed, or the error classifier reports a transaction error
      */
     public void unprocessed(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
+        unprocessed(at, record, record == null ? Control.RESULT : Control.ofRecord(record.key()), error);
+    }
+
+    /** Like {@link #unprocessed}, for a punctuator. Its processor's records are its controls. */
+    public void unpunctuated(FaultContext at, Exception error) {
+        unprocessed(at, null, Control.RECORD, error);
+    }
+
+    private void unprocessed(FaultContext at, @Nullable Record<?, ?> record, Control control, Exception error) {
+        if (record != null) {
+            recordFailed(at);
+        }
         if (error instanceof RecordFault released) {
             fatal = released; // no processor has caught it
         }
@@ -336,12 +408,14 @@ public final class RecordFaults implements TransactionalState {
         if (call != null) {
             throw unwind(call);
         }
-        classify(at, error);
-        if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
+        applyOwnCategory(at, error);
+        if (isOfStore(error)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
         }
         checkSerde(FaultKind.PROCESSING, at, error);
-        askProcessingHandler(at, record, error);
+        if (!passesOver(at, control, error)) {
+            askProcessingHandler(at, record, error);
+        }
     }
 
     /** Fails the task for a failed cast directly after a source, where a wrong serde makes every record fail. */
@@ -430,8 +504,12 @@ public final class RecordFaults implements TransactionalState {
             Exception error,
             SerializationExceptionOrigin origin,
             @Nullable Record<?, ?> forwarded) {
-        classify(at, error);
+        recordFailed(at);
+        applyOwnCategory(at, error);
         checkSerde(FaultKind.PRODUCTION, at, error);
+        if (passesOver(at, Control.ofRecord(record.key()), error)) {
+            return;
+        }
         String reason = what + " (" + error + ")";
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response = error instanceof ClassCastException
@@ -840,7 +918,11 @@ public final class RecordFaults implements TransactionalState {
 
     @Override
     public void sealed() {
+        Verify.verify(!isInTrial(), "a trial must not commit");
         decisions.sealed();
+        if (suspects != null) {
+            suspects.sealed();
+        }
     }
 
     /**
@@ -861,6 +943,9 @@ public final class RecordFaults implements TransactionalState {
         unwinding = null;
         skips.clear();
         decisions.rewound();
+        if (suspects != null) {
+            suspects.rewound();
+        }
         fatal = null;
     }
 }

@@ -11,6 +11,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFault;
+import io.streamwright.task.fault.Suspects;
 import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.UndoLog;
 import java.util.List;
@@ -32,6 +33,9 @@ public abstract class GraphNode {
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
     private boolean isForwardedTo;
+    private long withoutValue;
+    private long onlyWithValue;
+    private long finishedResults;
 
     /** Whether the node's time {@linkplain NodeTime#needsRecords needs its records}. Set before {@link #init}. */
     boolean followsTime;
@@ -130,6 +134,24 @@ public abstract class GraphNode {
         if (received.next()) {
             ageMs.record((double) (clock.nowMs() - record.timestamp()));
         }
+        if (record.value() == null) {
+            withoutValue++;
+        } else if (record.key() == null) {
+            onlyWithValue++;
+        }
+    }
+
+    final void resultFinished() {
+        finishedResults++;
+    }
+
+    /** See {@link Suspects.Nodes#count}. */
+    final long count(Suspects.Control control) {
+        return switch (control) {
+            case RECORD -> received.count() - withoutValue;
+            case KEYED_RECORD -> received.count() - withoutValue - onlyWithValue;
+            case RESULT -> finishedResults;
+        };
     }
 
     /**

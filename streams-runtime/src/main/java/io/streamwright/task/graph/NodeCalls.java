@@ -68,7 +68,7 @@ public final class NodeCalls {
         });
     }
 
-    /** Fails the transaction if the application has given a category to an error that a node's work has caught. */
+    /** Fails the transaction if an error that a node's work has caught has a category, or is one of the network. */
     public void classify(String node, Exception error) {
         faults.classify(task.faultContext(node(node)), error);
     }

@@ -8,6 +8,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.Clock;
+import io.streamwright.topology.Suspicion;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owner: the thread that owns the store.
  */
 final class OutageCheck {
-    private static final int ROUNDS = 2;
     private static final int MAX_NEIGHBOURS = 10;
     private static final long SAMPLE_INTERVAL_MS = 10_000;
 
@@ -79,7 +79,7 @@ final class OutageCheck {
     boolean isAtFault(FetchedRecords batch, LogRecord failed, BiPredicate<TopicPartition, LogRecord> accepts) {
         Predicate<Control> passes =
                 candidate -> candidate.canStandFor(failed) && accepts.test(candidate.partition, candidate.record);
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < Suspicion.ROUNDS; round++) {
             if (!findControl(batch, passes) || accepts.test(batch.partition(), failed)) {
                 return false;
             }

@@ -12,6 +12,7 @@ import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.UsePartitionTimeOnInvalidTimestamp;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Suspects;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.output.Output;
@@ -88,6 +89,10 @@ public final class ProcessorGraph {
 
     public TableWrites tables() {
         return tables;
+    }
+
+    public Suspects.Nodes counters() {
+        return (node, control) -> child(node).count(control);
     }
 
     public NodeCalls calls() {

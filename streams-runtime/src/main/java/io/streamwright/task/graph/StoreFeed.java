@@ -14,6 +14,7 @@ import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
+import io.streamwright.topology.NetworkFailures;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.transaction.LogCallFailedException;
@@ -281,7 +282,7 @@ public final class StoreFeed {
         if (history.wasAccepted(raw.offset())) {
             throw waiting(partition, raw, "it was accepted when it was first processed", error);
         }
-        if (FeedHandlers.isOfNetwork(error)) {
+        if (NetworkFailures.isIn(error)) { // a load writes no dead letter, and a control may owe its success to a cache
             throw waiting(partition, raw, "the error is one of the network", error);
         }
     }

@@ -128,6 +128,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     public void unreadable(RawInput record, Exception failure) {
         TopicPartition source = requireNonNull(record.partition());
         FaultContext at = task.faultContext(node);
+        faults.classify(at, failure); // a trial cannot undo what a sink has committed
         faults.unreadable(
                 at.with(new TaskWideContext(task)),
                 new ConsumerRecord<>(source.topic(), source.partition(), record.offset(), record.key(), record.value()),

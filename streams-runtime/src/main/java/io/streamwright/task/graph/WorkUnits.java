@@ -175,6 +175,7 @@ public final class WorkUnits {
         node.prepareUndo(task.cursor().undoLog());
         try {
             work.run();
+            node.resultFinished();
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             faults.unprocessed(task.faultContext(node), record, e);
         }

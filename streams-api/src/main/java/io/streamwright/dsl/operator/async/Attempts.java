@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.async;
 
 import io.streamwright.dsl.operator.async.PendingRecords.Entry;
+import io.streamwright.topology.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of the calls for one record. Confined to the task's thread. */
@@ -31,6 +32,15 @@ final class Attempts {
 
     @Nullable
     Throwable failure;
+
+    /** Null until an attempt has failed because of the network. */
+    @Nullable
+    Suspicion suspicion;
+
+    // These belong to CallOutages.
+    long lastStart;
+    long lastFailure;
+    boolean hasControlPassed;
 
     Attempts(Entry entry, long readyNanos) {
         this.entry = entry;

@@ -13,6 +13,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.InputId;
+import io.streamwright.topology.NetworkFailures;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
@@ -194,6 +195,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             limits.release();
             throw e;
         }
+        calls.outages.started(batch);
         calls.running.start(batch, nowNanos, starter);
         host.clearInterrupt();
     }
@@ -209,8 +211,8 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             return outcome -> callerFor(rows).start(arguments, host.blockingCalls(), outcome);
         } catch (Exception unreadable) { // also checked ones, which other languages throw undeclared
             if (ownCategory(unreadable)
-                    .filter(category -> category != ErrorCategory.ABORTABLE)
-                    .isPresent()) {
+                    .map(category -> category != ErrorCategory.ABORTABLE)
+                    .orElseGet(() -> NetworkFailures.isIn(unreadable))) {
                 throw unreadable;
             }
             return outcome -> {
@@ -232,12 +234,13 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     private void ended(RunningCalls.Ended call, long nowNanos) {
         List<Attempts> records = call.records();
         Throwable failure = call.failure();
-        boolean repeats = failure != null && isRetriable(failure);
+        boolean repeats = failure != null && repeats(records, failure, nowNanos);
         for (int index = 0; index < records.size(); index++) {
             Attempts attempts = records.get(index);
             attempts.failure = failure;
             if (failure == null) {
                 attempts.result = call.results().get(index);
+                calls.outages.succeeded(attempts);
                 calls.finished(attempts);
             } else if (repeats && attempts.count < options.maxAttempts()) {
                 backOff(attempts, failure, nowNanos);
@@ -254,11 +257,25 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         }
     }
 
+    /** Returns whether a failed call is repeated as it is, because none of its records is known to be at fault. */
+    private boolean repeats(List<Attempts> records, Throwable failure, long nowNanos) {
+        Optional<ErrorCategory> category = ownCategory(failure);
+        if (category.isPresent()) {
+            return isRetriable(category.get());
+        }
+        if (!NetworkFailures.isIn(failure)) {
+            return false;
+        }
+        boolean isAnyAtFault = false;
+        for (Attempts attempts : records) {
+            isAnyAtFault |= calls.outages.failed(attempts, nowNanos);
+        }
+        return !isAnyAtFault;
+    }
+
     /** A call is no part of the transaction, so repeating it is all that an abort could achieve. */
-    private boolean isRetriable(Throwable failure) {
-        return ownCategory(failure)
-                .map(category -> category.compareTo(ErrorCategory.ABORTABLE) <= 0)
-                .orElseGet(() -> Transient.isIn(failure));
+    private static boolean isRetriable(ErrorCategory category) {
+        return category.compareTo(ErrorCategory.ABORTABLE) <= 0;
     }
 
     private Optional<ErrorCategory> ownCategory(Throwable failure) {
@@ -302,7 +319,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         }
         Throwables.throwIfInstanceOf(failure, Error.class);
         Exception error = failure instanceof Exception exception ? exception : new StreamsException(failure);
-        Optional<ErrorCategory> category = ownCategory(failure).filter(any -> !isRetriable(failure));
+        Optional<ErrorCategory> category = ownCategory(failure).filter(own -> !isRetriable(own));
         if (category.isPresent()) {
             Runnable escalation = () -> {
                 throw category.get()

@@ -88,9 +88,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     Derivation derivationOfResult(PendingRow row) {
         Derivation derivation = row.derivationOfResult(store);
         TopicPartition changelog = scope;
-        return changelog == null
-                ? derivation
-                : derivation.withKey(() -> row.idempotencyKey(store, changelog));
+        return changelog == null ? derivation : derivation.withKey(() -> row.idempotencyKey(store, changelog));
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */

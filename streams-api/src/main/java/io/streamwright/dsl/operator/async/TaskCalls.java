@@ -33,6 +33,7 @@ final class TaskCalls implements OperatorWork.Lasting {
 
     final CallLimits.Account account;
     final RunningCalls running;
+    final CallOutages outages = new CallOutages();
 
     /** The attempts whose outcome is not committed, oldest first, each with the commit at which it expires if unclaimed. */
     private final Map<Attempts, Long> uncommitted = new LinkedHashMap<>();

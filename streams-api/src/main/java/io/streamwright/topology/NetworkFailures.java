@@ -1,7 +1,5 @@
-package io.streamwright.dsl.operator.async;
+package io.streamwright.topology;
 
-import com.google.common.base.Throwables;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketException;
@@ -15,10 +13,19 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Recognizes the exceptions that say that a service could not be reached, and nothing about the record. */
-final class Transient {
+/**
+ * Recognizes the exceptions that say that a service could not be reached, and raise a {@link Suspicion}.
+ *
+ * <p>The type of an {@link IOException} says little: HTTP clients throw plain ones for lost streams, and an {@code EOFException} can mean
+ * a closed connection or a truncated record. So such an exception is one of the network if networking code has thrown it.
+ */
+public final class NetworkFailures {
+    /** Bounds a chain of causes that has a cycle. */
+    private static final int MAX_CAUSES = 64;
+
     private static final List<Class<? extends Throwable>> TYPES = List.of(
             TimeoutException.class,
             CancellationException.class,
@@ -27,14 +34,23 @@ final class Transient {
             UnknownHostException.class,
             UnresolvedAddressException.class,
             ClosedChannelException.class,
-            EOFException.class,
+            SSLException.class,
             RetriableException.class);
 
     /** Types of JDK modules that an application need not have. */
     private static final Set<String> NAMES = Set.of(
             "java.net.http.HttpTimeoutException", "java.sql.SQLTransientException", "java.sql.SQLRecoverableException");
 
-    /** Channels report these as a plain {@link IOException}. */
+    /**
+     * The classes that move bytes in the JDK and in common HTTP clients. It omits those that report the status of a response, and
+     * {@code HttpClientImpl}, which wraps any error of a body handler.
+     */
+    private static final Pattern NETWORKING_CODE = Pattern.compile(
+            "jdk\\.internal\\.net\\.http\\.(?!HttpClientImpl$)|sun\\.security\\.ssl\\.|sun\\.net\\.www\\.http\\."
+                    + "|sun\\.nio\\.ch\\.\\w*Socket|okhttp3\\.internal\\.|org\\.apache\\.http\\.impl\\.(io|conn)\\."
+                    + "|org\\.apache\\.hc\\.core5\\.|io\\.netty\\.(channel|handler)\\.|reactor\\.netty\\.");
+
+    /** The system's messages, which also identify an exception that was copied without its stack trace. */
     private static final Set<String> MESSAGES = Set.of("Broken pipe", "Connection reset by peer");
 
     /**
@@ -54,19 +70,28 @@ final class Transient {
     /** The same in SQLite, which has no states. */
     private static final Set<Integer> SQLITE_CODES = Set.of(5, 6, 7, 9, 10, 13, 15);
 
-    private Transient() {}
+    private NetworkFailures() {}
 
     /** Returns whether an exception or one of its causes is of that kind. */
-    static boolean isIn(Throwable error) {
-        return Throwables.getCausalChain(error).stream().anyMatch(Transient::is);
+    public static boolean isIn(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(NetworkFailures::is);
     }
 
     private static boolean is(Throwable error) {
         return TYPES.stream().anyMatch(type -> type.isInstance(error))
-                || (error instanceof IOException && MESSAGES.contains(String.valueOf(error.getMessage())))
+                || (error instanceof IOException failure && isOfConnection(failure))
                 || Stream.<Class<?>>iterate(error.getClass(), Objects::nonNull, Class::getSuperclass)
                         .anyMatch(type -> NAMES.contains(type.getName())
                                 || (type.getName().equals("java.sql.SQLException") && hasTransientState(type, error)));
+    }
+
+    private static boolean isOfConnection(IOException error) {
+        StackTraceElement[] frames = error.getStackTrace();
+        return MESSAGES.contains(String.valueOf(error.getMessage()))
+                || (frames.length > 0
+                        && NETWORKING_CODE.matcher(frames[0].getClassName()).lookingAt());
     }
 
     private static boolean hasTransientState(Class<?> sqlException, Throwable error) {
