@@ -101,8 +101,9 @@ public final class Async<K extends @Nullable Object, V extends @Nullable Object>
     }
 
     /**
-     * Sets after how many attempts a timeout or a retriable error goes to the processing exception handler. By default it
-     * never does, so that an outage costs no record.
+     * Sets after how many attempts a timeout or a retriable error goes to the processing exception handler. By default
+     * there is no limit, so that an outage costs no record. A failure of the network also goes there once it has lasted for 30 s while
+     * other calls succeed.
      */
     public Async<K, V> withMaxAttempts(int attempts) {
         require(attempts >= 1, "the number of attempts must be at least 1", attempts);

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replay keeps idempotency keys. One record fails twice, and is replayed after each failure. */
+@Tag("slow")
 final class ReplayedCallsTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final KStream<String, String> input = builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()));
