@@ -60,7 +60,9 @@ final class FaultyDatabase implements AutoCloseable {
                 "CREATE TABLE trouble (kind VARCHAR(9))");
         // Creates the table of positions, which gets a trigger.
         Database.of(sql.url()).statement("SELECT 1", (_, _, _) -> {}).open(new TopicPartition("unused", 0));
-        sql.execute(triggers().toArray(String[]::new));
+        if (product != Product.SQLITE) {
+            sql.execute(triggers().toArray(String[]::new));
+        }
     }
 
     /** An administrator could write to a read-only server. */
@@ -86,7 +88,7 @@ final class FaultyDatabase implements AutoCloseable {
             case MARIADB ->
                 "IF " + refuses + " THEN SIGNAL SQLSTATE '45000'; ELSEIF " + isFull
                         + " THEN SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114; END IF";
-            case SQLITE -> "WHEN " + refuses + " BEGIN SELECT RAISE(ROLLBACK, 'refused'); END";
+            case SQLITE -> "BEGIN SELECT RAISE(ROLLBACK, 'refused'); END";
         };
         statements.add("CREATE TRIGGER of_rows BEFORE INSERT ON t FOR EACH ROW " + body);
         statements.add("CREATE TRIGGER of_positions BEFORE UPDATE ON " + Positions.TABLE + " FOR EACH ROW " + body);
@@ -105,7 +107,8 @@ final class FaultyDatabase implements AutoCloseable {
 
     /** Returns the URL with which MariaDB's driver silently reconnects, and optionally replays the open transaction. */
     String reconnectingUrl(boolean replays) {
-        return url.replace("mariadb://", "mariadb:sequential://") + "&transactionReplay=" + replays;
+        return url.replace("mariadb://", "mariadb:sequential://") + "&jdbcCompliantTruncation=false&transactionReplay="
+                + replays;
     }
 
     LossyProxy proxy() {
@@ -123,7 +126,12 @@ final class FaultyDatabase implements AutoCloseable {
 
     /** Refuses all writes until the result is closed. */
     AutoCloseable refuseWrites() {
-        return trouble("refuses");
+        if (product != Product.SQLITE) {
+            return trouble("refuses");
+        }
+        // Only for now: with a trigger, a full disk would undo just the statement, and not the transaction.
+        sql.execute(triggers().reversed().toArray(String[]::new));
+        return () -> sql.execute("DROP TRIGGER of_rows", "DROP TRIGGER of_positions");
     }
 
     private AutoCloseable trouble(String kind) {
