@@ -26,7 +26,7 @@ public record Wait(Kind kind, String sentence) {
         OPEN_TRANSACTION,
         /** The task's stores are being restored. */
         RESTORE,
-        /** The task starts when the global stores are restored, or continues when they have recovered from a failure. */
+        /** The task continues when the global stores have recovered from a failure. */
         GLOBAL_RESTORE,
         /** A broker does not respond, or a partition has no leader. */
         BROKER,

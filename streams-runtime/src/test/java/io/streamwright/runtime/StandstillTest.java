@@ -407,7 +407,7 @@ final class StandstillTest extends StandstillFixture {
     }
 
     @Test
-    void globalRestore_isWhatTheTasksWaitFor() {
+    void globalRestore_isReported_andTheInstanceHasNoOtherTask() {
         String table = id + "-table";
         harness.createTopic(table, 1);
         harness.write(table, distinctKeys(table));
@@ -420,12 +420,8 @@ final class StandstillTest extends StandstillFixture {
             app.start();
 
             String progress = "store rows from " + table + "-0: \\d+ % done, .*, about .*";
-            awaitWait(
-                    app,
-                    new TaskId(1, 0),
-                    Kind.GLOBAL_RESTORE,
-                    "Starts when the global stores are restored, now " + progress);
             awaitWait(app, TaskEnvironment.GLOBAL, Kind.RESTORE, "Restores " + progress);
+            assertThat(app.status().tasks()).hasSize(1);
             assertThat(app.status().readiness().ok()).isFalse();
             gate.release();
             awaitWait(app, TaskEnvironment.GLOBAL, Kind.INPUT, "Waits for new records on " + table + "-0\\.");

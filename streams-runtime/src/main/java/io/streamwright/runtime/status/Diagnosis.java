@@ -126,20 +126,8 @@ final class Diagnosis {
 
     /** Explains a task that is assigned here, but that no worker has opened. */
     Wait ofUnopened() {
-        return outage().or(this::globalRestore)
-                .orElse(new Wait(Kind.REBALANCE, "Is assigned to this instance, and waits for a thread to open it."));
-    }
-
-    private Optional<Wait> globalRestore() {
-        TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
-        if (sources.topology().globals().isEmpty()
-                || (global != null && global.state().equals(StatusBoard.FOLLOWING))) {
-            return Optional.empty();
-        }
-        String progress = longest(seen.globalRestores())
-                .map(restore -> ", now " + Wording.restore(restore))
-                .orElse("");
-        return found(Kind.GLOBAL_RESTORE, "Starts when the global stores are restored" + progress + ".");
+        return outage().orElse(
+                        new Wait(Kind.REBALANCE, "Is assigned to this instance, and waits for a thread to open it."));
     }
 
     /** Explains the global stores or a standby task, which only apply the records of their inputs. */
@@ -343,9 +331,10 @@ final class Diagnosis {
     }
 
     private Optional<Wait> failedGlobals() {
-        return globalRestore()
-                .map(any ->
-                        new Wait(Kind.GLOBAL_RESTORE, "Continues when a global store that has failed has caught up."));
+        TaskStatus global = seen.statuses().get(TaskEnvironment.GLOBAL);
+        return global == null || global.state().equals(StatusBoard.FOLLOWING)
+                ? Optional.empty()
+                : found(Kind.GLOBAL_RESTORE, "Continues when a global store that has failed has caught up.");
     }
 
     private Optional<Wait> original(TaskStatus status) {
