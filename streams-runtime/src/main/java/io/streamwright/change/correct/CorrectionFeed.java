@@ -91,10 +91,13 @@ public final class CorrectionFeed {
     }
 
     private void announce(String output) {
-        LOG.info(
-                "output {} gets corrections once the application has caught up. They {}",
-                output,
-                Correction.conditions(output));
+        String text = "output " + output + " gets corrections once the application has caught up. They "
+                + Correction.conditions(output);
+        if (Objects.requireNonNull(paths.get(output)).mayOmitKeys()) {
+            LOG.warn("{}. Keys that a filter or join without a store keeps from it can get tombstones too", text);
+        } else {
+            LOG.info("{}", text);
+        }
     }
 
     /** The output gets its warning when the corrections end. */

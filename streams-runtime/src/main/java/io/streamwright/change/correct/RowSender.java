@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the present rows of keys to one output. No update may be cached.
  *
- * <p><b>Rule: a tombstone needs proof that the output has got a row of that key from this table</b>, since another producer may use the
- * key. That a store has had the key is proof, unless a filter or join without a store follows. Those must then yield a row from the store's
- * former one. If they yield none, the key gets nothing, and the output is left to a mend unless that former row alone has decided.
+ * <p><b>Rule: a key gets no tombstone if its former row shows that the output has never got it</b>, since another producer may use the key.
+ * That takes a filter without a store, which rejects the former row of the only store before it. In all other cases, a key that a store
+ * has had counts as the table's.
  *
  * <p>Confined to the task's thread.
  */
@@ -126,7 +126,7 @@ final class RowSender implements AutoCloseable {
         }
         ValueAndTimestamp<Object> row = rows.find(key);
         if (row == null) {
-            if (!part.path().mayOmitKeys() || hadRow(key, stale)) {
+            if (!wasOmitted(key, stale)) {
                 nodes.delete(part.path().sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
             }
         } else if (part.correction().kind() != Correction.Kind.REPLACED
@@ -138,35 +138,30 @@ final class RowSender implements AutoCloseable {
         }
     }
 
-    /** Returns whether the operators yield a row from the former row of a key. */
-    private boolean hadRow(Object key, StaleKey stale) {
-        String former = part.correction().store();
-        boolean hasOneInput = stores.size() == 1 && part.path().buffers().isEmpty();
-        String doubt =
-                "it may have rows of former keys of store " + former + ", but another producer may have written those";
-        if (!stores.contains(former) && !hasOneInput) {
-            leaveOut(doubt); // it is unknown which store has taken its place
+    /** Returns whether the former row of a key shows that the operators have kept it from the output. */
+    private boolean wasOmitted(Object key, StaleKey stale) {
+        if (!part.path().mayOmitKeys()
+                || stores.size() > 1
+                || !part.path().buffers().isEmpty()
+                || !stale.hasFormerRow()) {
             return false;
         }
         String name = keyStores.getFirst();
         StateStore store = task.stores().store(name);
+        if (store instanceof VersionedKeyValueStore<?, ?>) {
+            return false; // its last changelog record need not be its latest version
+        }
         try {
             Object value = stale.value() == null
                     ? null
                     : RowEdits.valueIn(store, stale.value(), stale.timestamp(), stale.headers());
-            if (rows.findGiven(key, name, ValueAndTimestamp.make(value, stale.timestamp())) != null) {
-                return true;
-            }
+            return rows.findGiven(key, name, ValueAndTimestamp.make(value, stale.timestamp())) == null;
         } catch (RuntimeException failure) { // the row may be the reason for the restore or rebuild
             nodes.classify(stream.node(), failure);
-            leaveOut("a former row of store " + former + " cannot be processed (" + Causes.message(failure) + ")");
-            return false;
+            leaveOut("a former row of store " + part.correction().store() + " cannot be processed ("
+                    + Causes.message(failure) + ")");
+            return true;
         }
-        // The last changelog record of a versioned store need not be its latest version.
-        if (!hasOneInput || !stale.hasFormerRow() || store instanceof VersionedKeyValueStore<?, ?>) {
-            leaveOut(doubt);
-        }
-        return false;
     }
 
     /** An output keeps the windows that a store has dropped for their age. */

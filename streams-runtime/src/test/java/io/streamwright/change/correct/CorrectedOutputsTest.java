@@ -108,10 +108,11 @@ final class CorrectedOutputsTest extends OutputsFixture {
                 .to("out");
         restore(backupWithoutSecondOrder(counts));
 
-        deploy(build(counts));
         failuresLeft.set(3);
-        warnings.addAll(
-                Warnings.of(CorrectionFeed.class, () -> app.runUntil("the outputs are corrected", this::isCorrected)));
+        warnings.addAll(Warnings.of(CorrectionFeed.class, () -> {
+            deploy(build(counts));
+            app.runUntil("the outputs are corrected", this::isCorrected);
+        }));
 
         assertThat(failuresLeft).hasValueLessThanOrEqualTo(0);
         assertExactly("{p1=1}");
@@ -594,20 +595,18 @@ final class CorrectedOutputsTest extends OutputsFixture {
     }
 
     @Test
-    void restoreBehindAJoin_retractsJoinedRowsAndLeavesUnmatchedKeysToAMend() {
+    void restoreBehindAJoin_retractsJoinedRows() {
         View joined = (orders, others) -> to(orders.join(others, Long::sum));
         write("others", "b=10");
         run(joined);
         Savepoint backup = save();
         run(joined, "b=1", "c=1");
-        write("out", "c=99");
         write("orders", "b=");
 
         restore(backup);
         note(Warnings.of(CorrectionFeed.class, () -> run(joined)));
 
-        assertThat(table()).hasToString("{c=99}");
-        assertAsksForMend();
+        assertExactly("{}");
     }
 
     static Stream<Named<View>> rebuildsThatHideTheFormerRows() {
@@ -781,7 +780,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
     void fillOfItsOwnStoreFollowsTheWarning_givenUpOutputGetsTheKeysOfTheRestore() {
         giveUpOutputWhileCorrectionsAreOwed();
         write("orders", "o2=");
-        write("others", "o1=1", "o2=1");
+        write("others", "o1=1");
 
         run(joinedWithEvents("renamed", "second"));
 

@@ -4,9 +4,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
-import io.streamwright.testing.oracle.Batch.Join;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -96,34 +94,9 @@ final class PromisedCorrections {
         version.views().stream()
                 .filter(view ->
                         Mends.isServed(version, view) && !outdated.contains(view.output()) && isChanged.test(view))
-                .filter(view -> !mayLackProof(version, view))
                 .filter(view -> !version.dependsOn(
                         view, table -> table.operator() == View.Operator.WINDOWED_SUM || table.hasGeneratedStore()))
                 .forEach(view -> promised.add(view.output()));
-    }
-
-    /** Returns whether the manual says that a former row may not show if the output has got it. */
-    private static boolean mayLackProof(Version version, View view) {
-        List<View> path = pathTo(version, view).toList();
-        List<View> steps = path.stream().filter(table -> !table.isStored()).toList();
-        boolean omitsKeys = version.filtered().contains(view.name())
-                || steps.stream()
-                        .anyMatch(step -> step.operator() == View.Operator.FILTER
-                                || (step.operator() == View.Operator.JOIN && step.join() != Join.OUTER));
-        return omitsKeys
-                && (steps.stream()
-                                .map(View::operator)
-                                .anyMatch(Set.of(View.Operator.JOIN, View.Operator.SUPPRESS)::contains)
-                        || path.stream()
-                                .map(View::operator)
-                                .anyMatch(Set.of(View.Operator.SOURCE, View.Operator.VERSIONED_SOURCE)::contains));
-    }
-
-    /** Returns a table, and those before it up to the nearest stores. */
-    private static Stream<View> pathTo(Version version, View view) {
-        return view.isStored() || view.operator().needsStore()
-                ? Stream.of(view)
-                : Stream.concat(Stream.of(view), version.inputsOf(view).flatMap(input -> pathTo(version, input)));
     }
 
     /** An unfinished mend is a reason for a warning. */
