@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
@@ -53,6 +54,14 @@ class WatermarkIdleTest {
         FOREIGN_KEY_JOIN
     }
 
+    /** Where a result waits for a record that passes a filter, before it meets the unfiltered records. */
+    enum Holder {
+        SAME_TASK,
+        PREVIOUS_TASK,
+        EARLIER_TASK,
+        DELAY
+    }
+
     private AppHarness harness;
     private Orders orders;
 
@@ -97,6 +106,84 @@ class WatermarkIdleTest {
             orders.write(61, 110);
 
             runUntil(app, () -> orders.counted() == 60);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void heldResultMeetsItsOwnSource_isNotLateAfterAPause(Holder holder) {
+        var builder = new StreamsBuilder();
+        KStream<String, String> in = builder.stream(orders.in());
+        KStream<String, String> moved = in.repartition();
+        countByHour(
+                switch (holder) {
+                    case SAME_TASK -> lastOfEachHour(kept(moved)).merge(moved);
+                    case PREVIOUS_TASK ->
+                        lastOfEachHour(kept(moved)).repartition().merge(in);
+                    case EARLIER_TASK ->
+                        lastOfEachHour(kept(in).repartition())
+                                .repartition()
+                                .repartition()
+                                .merge(in);
+                    case DELAY ->
+                        kept(in).repartition()
+                                .delay(Delayed.inEventTime(Duration.ofMinutes(1)))
+                                .repartition()
+                                .merge(in);
+                });
+        write(0, "kept", 10);
+        write(0, "dropped", 200);
+        write(0, "dropped", 210);
+        try (ManualCommitApp app = start(builder)) {
+            runUntil(app, () -> app.nowMs() >= 3 * IDLE_MS);
+
+            write(0, "kept", 500);
+
+            runUntil(app, () -> orders.counted() >= 3);
+            long closedAtMs = app.nowMs();
+            runUntil(app, () -> app.nowMs() >= closedAtMs + COMMITS_MS);
+            assertThat(orders.counted()).as("three records and the held result").isEqualTo(4);
+        }
+    }
+
+    @Test
+    void heldResultMeetsAnotherSource_holdsTimeOnlyUntilItsOwnIsIdle() {
+        var builder = new StreamsBuilder();
+        countByHour(lastOfEachHour(builder.<String, String>stream("empty").repartition())
+                .repartition()
+                .merge(builder.stream(orders.in())));
+        harness.write("empty", List.of(new ProducerRecord<>("empty", null, 0L, "held", "held")));
+        write(0, "first", 10);
+        write(0, "second", 200);
+        try (ManualCommitApp app = start(builder)) {
+            assertThat(runUntil(app, () -> orders.counted() == 1)).isGreaterThanOrEqualTo(IDLE_MS);
+        }
+    }
+
+    @Test
+    void resultHeldInAnIdlePartitionBehindOneSourcePartition_doesNotStopTheOthers() {
+        harness.createTopic("narrow", 1);
+        var builder = new StreamsBuilder();
+        countByHour(lastOfEachHour(
+                builder.<String, String>stream("narrow").repartition(Repartitioned.numberOfPartitions(PARTITIONS))));
+        for (int step = 0; step < 4; step++) {
+            String key = keyIn(Math.min(step, 1), "order");
+            harness.write("narrow", List.of(new ProducerRecord<>("narrow", null, step * 200L * 60_000, key, "any")));
+        }
+        try (ManualCommitApp app = start(builder)) {
+            assertThat(runUntil(app, () -> orders.counted() > 0)).isGreaterThanOrEqualTo(IDLE_MS);
+        }
+    }
+
+    @Test
+    void branchThatNoRecordHasReached_followsItsOwnSource() {
+        var builder = new StreamsBuilder();
+        KStream<String, String> in = builder.stream(orders.in());
+        countByHour(lastOfEachHour(kept(in).repartition()).repartition().merge(in));
+        write(0, "dropped", 10);
+        write(0, "dropped", 200);
+        try (ManualCommitApp app = start(builder)) {
+            assertThat(runUntil(app, () -> orders.counted() == 1)).isGreaterThanOrEqualTo(IDLE_MS);
         }
     }
 
@@ -220,12 +307,16 @@ class WatermarkIdleTest {
     }
 
     private void write(int partition, String order, String customer, int minute) {
-        String key = IntStream.iterate(0, suffix -> suffix + 1)
+        String key = keyIn(partition, order);
+        harness.write(orders.in(), List.of(new ProducerRecord<>(orders.in(), null, minute * 60_000L, key, customer)));
+    }
+
+    private static String keyIn(int partition, String order) {
+        return IntStream.iterate(0, suffix -> suffix + 1)
                 .mapToObj(suffix -> order + "-" + suffix)
                 .filter(candidate -> KeyPartitioner.partition(candidate.getBytes(UTF_8), PARTITIONS) == partition)
                 .findFirst()
                 .orElseThrow();
-        harness.write(orders.in(), List.of(new ProducerRecord<>(orders.in(), null, minute * 60_000L, key, customer)));
     }
 
     private static KStream<String, String> routed(Route route, KStream<String, String> in, StreamsBuilder builder) {
@@ -246,6 +337,18 @@ class WatermarkIdleTest {
                                 (customer, none) -> customer)
                         .toStream();
         };
+    }
+
+    private static KStream<String, String> kept(KStream<String, String> all) {
+        return all.filterNot((key, order) -> order.equals("dropped"));
+    }
+
+    private static KStream<String, String> lastOfEachHour(KStream<String, String> all) {
+        return all.groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                .reduce((earlier, later) -> later)
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, last) -> window.key());
     }
 
     private void countByHour(KStream<String, String> customersByOrder) {

@@ -143,7 +143,11 @@ public final class EventTime implements TableGate.Upstream {
         inputs = Maps.toMap(
                 queues,
                 queue -> new InputTime(
-                        queue, layout.hasWatermark(queue.partition().topic()), idleAdvanceMs, saved));
+                        queue,
+                        layout.sourcesOf(queue.partition()),
+                        layout.hasWatermark(queue.partition().topic()),
+                        idleAdvanceMs,
+                        saved));
         clocks.follow(
                 Maps.toMap(inputs.values(), input -> Objects.requireNonNull(sources.get(input.queue.partition()))),
                 layout.settings);

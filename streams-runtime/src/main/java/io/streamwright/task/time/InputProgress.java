@@ -10,6 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param timeMs the time that its slowest writer has reached
  * @param floorMs the same, but at most what a writer is known to have written or emitted up to
  * @param limitMs the time up to which it follows a task's other inputs, as long as it is silent
+ * @param heldLimitMs the time beyond which a result that is held upstream may be late; {@link #NOTHING_HELD} if there is none.
+ *     See {@link Watermark}
  * @param newestMs the highest timestamp written
  * @param leaderMs the time that its fastest writer has reached
  * @param earlierLeaderMs the same one idle time ago; silent writers and inputs follow this
@@ -21,13 +23,16 @@ record InputProgress(
         long timeMs,
         long floorMs,
         long limitMs,
+        long heldLimitMs,
         long newestMs,
         long leaderMs,
         long earlierLeaderMs,
         long delayMs,
         long idleAt) {
     static final long LIVE = -1;
-    static final InputProgress NONE = new InputProgress(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, 0, LIVE);
+    static final long NOTHING_HELD = Long.MAX_VALUE;
+    static final InputProgress NONE =
+            new InputProgress(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, 0, LIVE);
 
     /** Returns the progress of a source partition, whose own time only its task knows. */
     static InputProgress ofSource(TopicPartition partition, Reading now, Reading earlier) {
@@ -35,7 +40,7 @@ record InputProgress(
         long earlierMs = earlier.plausible(earlier.position(partition).time().partitionTime());
         long idleAt = now.isSilent(partition, earlier) ? now.arrivals(partition) : LIVE;
         long limitMs = idleAt == LIVE ? UNKNOWN : Long.MAX_VALUE;
-        return new InputProgress(UNKNOWN, UNKNOWN, limitMs, UNKNOWN, leaderMs, earlierMs, 0, idleAt);
+        return new InputProgress(UNKNOWN, UNKNOWN, limitMs, NOTHING_HELD, UNKNOWN, leaderMs, earlierMs, 0, idleAt);
     }
 
     /** Returns the name under which a task commits the {@link #idleAt} of an input. */

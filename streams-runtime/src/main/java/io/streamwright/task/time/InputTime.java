@@ -8,6 +8,8 @@ import io.streamwright.task.input.OffsetValues;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ final class InputTime {
     final InputQueue queue;
     final boolean hasWatermark;
 
+    private final Set<TopicPartition> sources;
     private final boolean advancesWhenIdle;
     private final @Nullable IdleAdvance idleAdvance;
     private final String timeKey;
@@ -40,8 +43,14 @@ final class InputTime {
     private long passedIdleAt;
 
     /** Restores the time from committed offset metadata. */
-    InputTime(InputQueue queue, boolean hasWatermark, long idleAdvanceMs, OffsetValues saved) {
+    InputTime(
+            InputQueue queue,
+            Set<TopicPartition> sources,
+            boolean hasWatermark,
+            long idleAdvanceMs,
+            OffsetValues saved) {
         this.queue = queue;
+        this.sources = sources;
         this.hasWatermark = hasWatermark;
         this.advancesWhenIdle = idleAdvanceMs >= 0;
         this.idleAdvance = advancesWhenIdle && !hasWatermark ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
@@ -145,8 +154,19 @@ final class InputTime {
         long floor = !advancesWhenIdle ? UNKNOWN : isIdle() && floorMs() == UNKNOWN ? timeMs() : floorMs();
         long lead = hasWatermark ? Math.max(0, queue.partitionTime() - applied.ownMs) : 0;
         long sharedLead = hasWatermark ? latest.newestMs() - applied.ownMs : 0;
+        long heldLimit = Watermark.following(ownMs(), latest.heldLimitMs(), timeMs());
         return new Watermark(
-                ownMs(), timeMs(), earlierLeaderMs, floor, floorMs(), lead, sharedLead, latest.delayMs(), isIdle());
+                ownMs(),
+                timeMs(),
+                heldLimit,
+                earlierLeaderMs,
+                floor,
+                floorMs(),
+                lead,
+                sharedLead,
+                latest.delayMs(),
+                isIdle(),
+                sources);
     }
 
     private boolean isIdle() {

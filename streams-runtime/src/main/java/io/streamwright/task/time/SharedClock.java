@@ -184,7 +184,7 @@ final class SharedClock implements OperatorClock {
 
     /**
      * Returns the watermark behind the operator, which is at most its earliest result. With nothing pending it only
-     * delays the time of its inputs, and while those are idle their limit: otherwise it would stop all nodes behind it.
+     * delays the time of its inputs, and while those are idle their limit for other sources: otherwise it would stop all nodes behind it.
      */
     Watermark behind(Watermark input) {
         boolean isOverdue = mayBeOverdue() && dueMs() != NONE && dueMs() <= timeMs;
@@ -199,13 +199,15 @@ final class SharedClock implements OperatorClock {
         return new Watermark(
                 delayed(input.timeMs(), holds, heldMs),
                 delayed(input.limitMs(), holds && !input.idle(), heldMs),
+                delayed(input.heldLimitMs(), holds, heldMs),
                 input.leaderMs(),
                 timeMs == NONE ? NONE : Math.max(NONE, earliestMs),
                 NONE,
                 Math.max(input.leadMs(), newestMs - earliestMs),
                 Math.max(input.sharedLeadMs(), Longs.max(ownMs, newestMs, sharedNewestMs()) - earliestMs),
                 LongMath.saturatedAdd(input.delayMs(), Math.max(0, ownMs - earliestMs)),
-                input.idle());
+                input.idle(),
+                input.sources());
     }
 
     private long delayed(long inputMs, boolean holds, long earliestMs) {

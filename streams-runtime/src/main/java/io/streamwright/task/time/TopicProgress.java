@@ -1,18 +1,21 @@
 package io.streamwright.task.time;
 
 import static io.streamwright.task.time.InputProgress.LIVE;
+import static io.streamwright.task.time.InputProgress.NOTHING_HELD;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 import static io.streamwright.task.time.Watermark.following;
 import static java.util.Optional.empty;
 
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import io.streamwright.task.input.OffsetValues;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -28,6 +31,9 @@ import org.apache.kafka.common.TopicPartition;
  * time, and has committed the input that existed before. It then counts as having reached the time that the leading writer
  * had before that silence, but at most the time of its own input, unless that is idle. A writer that is down, restoring
  * or failing has unread input, and so holds time back.
+ *
+ * <p>A writer that all of the topic's sources reach passes no held result, for the reason given in {@link Watermark}. If it may hold one
+ * itself, the time of its input limits it even while that is idle. Otherwise it takes over that limit from the topics that it reads.
  *
  * @param complete the latest reading whose source records have all been processed into the topic
  * @param pending once the writers have processed this reading, {@code nextComplete} is complete. Under steady traffic they
@@ -71,7 +77,7 @@ record TopicProgress(
             return NONE; // a writer is missing
         }
         List<Writer> writers = topic.writers().stream()
-                .map(writer -> Writer.of(writer, layout, now, earlier, upstream))
+                .map(writer -> Writer.of(writer, topic.fedByAll().contains(writer), layout, now, earlier, upstream))
                 .toList();
         InputProgress combined = combine(writers, topic.partitions(), now, earlier);
 
@@ -110,7 +116,7 @@ record TopicProgress(
             List<Writer> writers, Set<TopicPartition> partitions, Reading now, Reading earlier) {
         long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
         long earlierLeaderMs = highest(writers, writer -> writer.earlier.leaderMs(delayMs, earlier));
-        long timeMs = lowest(writers, writer -> following(writer.now.timeMs(), writer.limitMs(), earlierLeaderMs));
+        long timeMs = lowest(writers, writer -> writer.timeMs(earlierLeaderMs));
         boolean idle = writers.stream().allMatch(writer -> writer.idleAt != LIVE)
                 && now.hasReached(partitions, now, Reading.Position::offset);
         long arrivals = partitions.stream().mapToLong(now::arrivals).sum();
@@ -118,6 +124,7 @@ record TopicProgress(
                 timeMs,
                 Math.min(timeMs, highest(writers, Writer::floorMs)),
                 lowest(writers, writer -> Math.max(writer.now.timeMs(), writer.limitMs())),
+                lowest(writers, Writer::heldLimitMs),
                 highest(writers, writer -> now.plausible(writer.now.newestMs())),
                 highest(writers, writer -> writer.now.leaderMs(delayMs, now)),
                 earlierLeaderMs,
@@ -144,18 +151,20 @@ record TopicProgress(
                 });
     }
 
-    /** One writer in two readings. {@link InputProgress} explains the floor and {@code idleAt}. */
+    /** One writer in two readings. {@link InputProgress} explains the floor, the held limit and {@code idleAt}. */
     private record Writer(
             WatermarkLayout.Writer spec,
             WriterProgress now,
             WriterProgress earlier,
             long floorMs,
+            long heldLimitMs,
             long lag,
             boolean isSilent,
             long idleAt) {
 
         static Writer of(
                 WatermarkLayout.Writer spec,
+                boolean isFedByAll,
                 WatermarkLayout layout,
                 Reading now,
                 Reading earlier,
@@ -185,12 +194,29 @@ record TopicProgress(
             long floorMs = WriterProgress.load(spec.topic(), saved, UNKNOWN)
                     .map(own -> Math.max(own.timeMs(), own.newestMs()))
                     .orElse(UNKNOWN);
-            return new Writer(spec, current, before, floorMs, now.lag(inputs), isSilent, idleAt);
+            boolean mayHoldResults = layout.timed(spec.task()).heldTopics().contains(spec.topic())
+                    && inputs.stream()
+                            .anyMatch(input -> now.position(input).time().partitionTime() != UNKNOWN);
+            long heldMs = mayHoldResults ? UNKNOWN : heldUpstreamMs(inputs, upstream);
+            long heldLimitMs = isFedByAll ? Longs.max(current.timeMs(), current.limitMs(), heldMs) : NOTHING_HELD;
+            return new Writer(spec, current, before, floorMs, heldLimitMs, now.lag(inputs), isSilent, idleAt);
+        }
+
+        private static long heldUpstreamMs(Set<TopicPartition> inputs, Map<String, TopicProgress> upstream) {
+            return inputs.stream()
+                    .map(input -> upstream.get(input.topic()))
+                    .filter(Objects::nonNull)
+                    .mapToLong(topic -> topic.input.heldLimitMs())
+                    .reduce(NOTHING_HELD, Math::min);
         }
 
         /** Returns the time up to which it follows the leader. */
         long limitMs() {
             return idleAt != LIVE ? Long.MAX_VALUE : isSilent ? now.limitMs() : UNKNOWN;
+        }
+
+        long timeMs(long leaderMs) {
+            return following(now.timeMs(), Math.min(limitMs(), heldLimitMs), leaderMs);
         }
     }
 }

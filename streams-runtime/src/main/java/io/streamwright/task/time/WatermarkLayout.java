@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides which repartition topics have a watermark, and which tasks write them. Nothing changes after construction. */
@@ -101,7 +102,28 @@ final class WatermarkLayout {
                 && !timed(all.get(0).task).heldTopics().contains(topic)
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
         boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
-        topics.put(topic, new Topic(partitionsByTopic.get(topic), all, inputs, isOrdered, hasWatermark));
+        Set<TopicPartition> sources = sourcesOf(inputs);
+        // Without a watermark, each partition of a repartition topic has its own time, and becomes idle alone.
+        Set<TopicPartition> apart = inputs.stream()
+                .filter(input -> topics.containsKey(input.topic()) && !hasWatermark(input.topic()))
+                .collect(Collectors.toSet());
+        Set<Writer> fedByAll = all.stream()
+                .filter(writer -> writer.inputs.containsAll(apart)
+                        && sourcesOf(writer.inputs).equals(sources))
+                .collect(Collectors.toSet());
+        topics.put(
+                topic,
+                new Topic(partitionsByTopic.get(topic), all, inputs, sources, fedByAll, isOrdered, hasWatermark));
+    }
+
+    /** Returns the source partitions whose records can reach an input partition. */
+    Set<TopicPartition> sourcesOf(TopicPartition input) {
+        Topic written = topics.get(input.topic());
+        return written == null ? Set.of(input) : written.sources;
+    }
+
+    private Set<TopicPartition> sourcesOf(Set<TopicPartition> inputs) {
+        return inputs.stream().flatMap(input -> sourcesOf(input).stream()).collect(Collectors.toUnmodifiableSet());
     }
 
     @SuppressWarnings("ReferenceEquality") // the list is replaced as a whole, and comparing it would be slow
@@ -154,12 +176,16 @@ final class WatermarkLayout {
      * A repartition topic.
      *
      * @param inputs those of all its writers
+     * @param sources the source partitions whose records can reach it
+     * @param fedByAll the writers that the time of all those reaches, and which are therefore idle only if all writers are
      * @param isOrdered whether it keeps the order of one source partition, so that there is no slower writer to wait for
      */
     record Topic(
             Set<TopicPartition> partitions,
             List<Writer> writers,
             Set<TopicPartition> inputs,
+            Set<TopicPartition> sources,
+            Set<Writer> fedByAll,
             boolean isOrdered,
             boolean hasWatermark) {}
 

@@ -11,6 +11,7 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +87,8 @@ class SharedClockTest {
                 .usedBy(Iterables.getLast(clocks.nodes()), () -> {});
         join.holdsResultsUntil(newestMs -> newestMs + 2);
 
-        Watermark behind = join.behind(new Watermark(1_029, 1_029, 1_039, -1, -1, 5_000, 5_000, 0, false));
+        Watermark behind =
+                join.behind(new Watermark(1_029, 1_029, 1_029, 1_039, -1, -1, 5_000, 5_000, 0, false, Set.of()));
 
         assertThat(behind.timeMs()).isLessThanOrEqualTo(1_000);
         assertThat(behind.limitMs()).isLessThanOrEqualTo(1_000);
@@ -102,7 +104,9 @@ class SharedClockTest {
     }
 
     private void followInput() {
-        clocks.follow(Map.of(new InputTime(queue, false, -1, new OffsetValues()), "source"), TimeSettings.of(CONFIG));
+        clocks.follow(
+                Map.of(new InputTime(queue, Set.of(queue.partition()), false, -1, new OffsetValues()), "source"),
+                TimeSettings.of(CONFIG));
     }
 
     private void passAt(long partitionTimeMs) {

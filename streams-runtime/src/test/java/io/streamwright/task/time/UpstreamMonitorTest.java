@@ -59,7 +59,8 @@ class UpstreamMonitorTest {
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
-    private final InputTime watermark = new InputTime(queue, true, -1, new OffsetValues());
+    private final InputTime watermark =
+            new InputTime(queue, Set.of(source(0), source(1)), true, -1, new OffsetValues());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
