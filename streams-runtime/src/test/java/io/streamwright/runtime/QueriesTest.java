@@ -36,9 +36,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -248,27 +252,48 @@ final class QueriesTest {
     }
 
     @Test
-    void whileATaskIsNotOpen_itIsSaidToBeMoving() throws Exception {
+    void untilATaskIsOpen_itIsSaidToBeUnassignedAndThenMoving() throws Exception {
         Fault opening = faults.at(LogCall.OPEN_READER).hold();
         ExecutorService starter = Executors.newSingleThreadExecutor();
-        StreamsApp app = app();
+        var app = new StreamsApp(
+                counting(true), harness.settings("metric.reporters", HoldingReporter.class.getName()), faults);
         try {
             Future<?> started = starter.submit(app::start);
             opening.awaitFired(AppHarness.LONG);
             ReadOnlyKeyValueStore<String, Long> counts = counts(app);
             assertThatThrownBy(() -> counts.get("apple"))
                     .isInstanceOf(StreamsRebalancingException.class)
+                    .hasMessageContaining("is not assigned yet");
+            opening.release();
+            HoldingReporter.reached.get(AppHarness.LONG.toMillis(), TimeUnit.MILLISECONDS);
+            assertThatThrownBy(() -> counts.get("apple"))
+                    .isInstanceOf(StreamsRebalancingException.class)
                     .isNotInstanceOf(StateStoreRestoringException.class)
                     .hasMessageContaining("task 0_0")
                     .hasMessageContaining("REBALANCING");
-            opening.release();
+            HoldingReporter.released.complete(true);
             started.get();
             awaitCaughtUp(app);
             assertThat(counts.get("apple")).isNull();
         } finally {
             opening.release();
+            HoldingReporter.released.complete(true);
             app.close();
             starter.shutdownNow();
+        }
+    }
+
+    /** Holds a worker while it opens a task, which registers its metrics before it can be queried. For one test. */
+    public static final class HoldingReporter extends JmxReporter {
+        static final CompletableFuture<Boolean> reached = new CompletableFuture<>();
+        static final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+        @Override
+        public void metricChange(KafkaMetric metric) {
+            if (metric.metricName().tags().containsKey("task-id")) {
+                reached.complete(true);
+                released.join();
+            }
         }
     }
 
