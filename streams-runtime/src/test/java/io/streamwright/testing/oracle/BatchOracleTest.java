@@ -263,6 +263,7 @@ final class BatchOracleTest {
     @Tag("slow")
     @LongRuns.Only
     @CsvSource({
+        "194174852, ''",
         "957585840, ''",
         "847580797, ',LIFETIME'",
         "960025790, ',LIFETIME'",

@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
@@ -17,6 +18,9 @@ final class Exposure {
 
     private final SimulatedApp app;
     private final List<Cause> causes = new ArrayList<>();
+
+    /** The end of an outage that instances must wait out to finish their start. */
+    private long startsWaitUntilMs = -1;
 
     Exposure(SimulatedApp app) {
         this.app = app;
@@ -39,6 +43,21 @@ final class Exposure {
     /** Exposes the tasks that may read or write a partition. */
     void ofPartition(TopicPartition partition, long durationMs) {
         app.tasks().stream().filter(task -> needs(task, partition)).forEach(task -> ofTask(task.id(), durationMs));
+        if (partition.topic().equals(GlobalRows.TOPIC)
+                || (partition.topic().equals(DeploymentTopic.nameFor(app.id()))
+                        && app.instances().stream().anyMatch(SimulatedInstance::isStarting))) {
+            startsWaitUntilMs = Math.max(startsWaitUntilMs, app.elapsedMs() + durationMs);
+        }
+    }
+
+    /** A start that waits may hold up tasks only if no other instance is there to run them. Call it after each step. */
+    void ofWaitingStarts() {
+        if (app.elapsedMs() <= startsWaitUntilMs
+                && app.instances().stream()
+                        .allMatch(instance -> instance.tasks().isEmpty())) {
+            ofDelay(startsWaitUntilMs - app.elapsedMs());
+            startsWaitUntilMs = -1;
+        }
     }
 
     /** Exposes the readers of a topic for good. */

@@ -50,6 +50,7 @@ final class IsolationAudit {
         if (violation != null) {
             throw violation;
         }
+        exposure.ofWaitingStarts();
         for (SimulatedInstance instance : app.instances()) {
             instance.tasks().stream().filter(Task::isIdle).forEach(task -> progressMs.put(task.id(), app.elapsedMs()));
         }
