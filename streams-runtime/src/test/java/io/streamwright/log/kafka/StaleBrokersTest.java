@@ -23,7 +23,7 @@ final class StaleBrokersTest {
     private final ScriptedBroker former = new ScriptedBroker(1, PARTITION.topic());
     private final ScriptedBroker successor = new ScriptedBroker(2, PARTITION.topic());
     private final ScriptedBroker third = new ScriptedBroker(3, PARTITION.topic());
-    private final LogClient log = Logs.open(former.address(), Map.of());
+    private LogClient log;
 
     StaleBrokersTest() throws IOException {}
 
@@ -31,6 +31,7 @@ final class StaleBrokersTest {
     void readFromTheFirstLeader() {
         List<ScriptedBroker> all = List.of(former, successor, third);
         all.forEach(broker -> broker.believe(all, former, 10));
+        log = Logs.open(former.address(), Map.of()); // only now, or its first metadata could list a single broker
         assertThat(endOffset()).isEqualTo(10);
     }
 
