@@ -34,6 +34,6 @@ public interface ValueTransformerWithKey<
     @Nullable
     VR transform(K readOnlyKey, @Nullable V value);
 
-    /** Releases resources other than state stores. Called once. */
+    /** Releases resources other than state stores. Called once. What it writes to stores commits if the task stops or moves cleanly. */
     void close();
 }

@@ -75,7 +75,10 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     /** Returns the task's log, to which an {@link Undoable} operator adds its changes on the heap. */
     UndoLog undoLog();
 
-    /** Runs the {@code init} of a user's object. Returns the step that must precede each of its calls, so that a skip covers its fields. */
+    /**
+     * Runs the {@code init} of a user's object. Returns the step that must precede each of its calls, so that a skip covers its fields.
+     * At a clean stop, the operator is then closed within the last transaction, and must remain usable.
+     */
     Runnable initUserCode(Object code, Runnable init);
 
     /**

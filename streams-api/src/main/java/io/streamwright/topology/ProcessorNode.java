@@ -24,6 +24,11 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
         return cases.processor(this);
     }
 
+    /** Returns whether a processor or supplier is one of the DSL, and neither a user's nor a wrapper's. */
+    public static boolean isOfDsl(Object code) {
+        return code.getClass().getName().startsWith("io.streamwright.dsl.");
+    }
+
     /** The supplier of a node's processor, either regular or fixed-key. */
     public sealed interface Work {
         /**

@@ -347,11 +347,7 @@ public final class TopologyGraph {
      * too, because a DSL supplier may just wrap a user's supplier.
      */
     private static boolean isBuiltIn(Supplier<?> supplier) {
-        return isOfDsl(supplier) && isOfDsl(supplier.get());
-    }
-
-    private static boolean isOfDsl(Object object) {
-        return object.getClass().getName().startsWith("io.streamwright.dsl.");
+        return ProcessorNode.isOfDsl(supplier) && ProcessorNode.isOfDsl(supplier.get());
     }
 
     @SuppressWarnings("ReferenceEquality") // each task needs an instance of its own

@@ -386,7 +386,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether a closing task should close processors within a transaction. */
     boolean mayFinish() {
-        return graph.hasUserProcessors() && orders.allowsLastOutput();
+        return graph.hasUserCode() && orders.allowsLastOutput();
     }
 
     /** Closes the users' processors in an empty transaction, and returns whether they have done anything to commit. */

@@ -4,21 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.TopologyConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.ValueTransformerWithKey;
+import io.streamwright.processor.ProcessorContext;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.ProcessorWrapper;
 import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
+import io.streamwright.processor.api.WrappedProcessorSupplier;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,6 +181,111 @@ final class ClosingProcessorsTest {
         harness.runToEnd(builder.build());
 
         assertThat(harness.read("out")).singleElement().asString().startsWith("a=null");
+    }
+
+    /** The join has a transformer of its own, for the rows that it looks up. */
+    @Test
+    void transformersCountInTheirFields_countsOfCloseSurviveARestart() throws InterruptedException {
+        harness.createTopic("other", 1);
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("calls"), Serdes.String(), Serdes.String()));
+        KTable<String, String> table = input.toTable().transformValues(() -> new Counting("calls"), "calls");
+        builder.<String, String>stream("other").join(table, String::concat);
+        Topology topology = builder.build();
+
+        harness.runToEnd(topology, "statestore.cache.max.bytes", "0");
+        harness.write("other", "a", "3");
+        harness.runToEnd(topology, "statestore.cache.max.bytes", "0");
+
+        assertThat(harness.read("app-calls-changelog")).containsExactly("calls=2@1", "calls=3@1");
+    }
+
+    @Test
+    void wrapperOfAnOperatorKeepsABatch_batchCommits() throws InterruptedException {
+        var wrapped = new StreamsBuilder(new TopologyConfig(
+                new StreamsConfig(harness.settings("processor.wrapper.class", Batching.class.getName()))));
+        wrapped.<String, String>stream("in")
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .to("out");
+
+        harness.runToEnd(wrapped.build());
+
+        assertThat(harness.read("out")).containsExactly("a=12@1");
+    }
+
+    /** Adds the number of its calls to a row when it is closed. */
+    private static final class Counting implements ValueTransformerWithKey<String, String, String> {
+        private final String storeName;
+        private KeyValueStore<String, String> store;
+        private int calls;
+
+        Counting(String storeName) {
+            this.storeName = storeName;
+        }
+
+        @Override
+        public void init(ProcessorContext context) {
+            store = context.getStateStore(storeName);
+        }
+
+        @Override
+        public String transform(String key, String value) {
+            calls++;
+            return value;
+        }
+
+        @Override
+        public void close() {
+            if (calls > 0) {
+                int before = Integer.parseInt(Objects.requireNonNullElse(store.get("calls"), "0"));
+                store.put("calls", Integer.toString(before + calls));
+            }
+        }
+    }
+
+    /** Gives each operator its records only when it is closed. */
+    public static final class Batching implements ProcessorWrapper {
+        @Override
+        public <K, V, KOut, VOut> WrappedProcessorSupplier<K, V, KOut, VOut> wrapProcessorSupplier(
+                String name, ProcessorSupplier<K, V, KOut, VOut> supplier) {
+            return new WrappedProcessorSupplier<>() {
+                @Override
+                public Set<StoreBuilder<?>> stores() {
+                    return supplier.stores();
+                }
+
+                @Override
+                public Processor<K, V, KOut, VOut> get() {
+                    Processor<K, V, KOut, VOut> operator = supplier.get();
+                    List<Record<K, V>> records = new ArrayList<>();
+                    return new Processor<>() {
+                        @Override
+                        public void init(io.streamwright.processor.api.ProcessorContext<KOut, VOut> context) {
+                            operator.init(context);
+                        }
+
+                        @Override
+                        public void process(Record<K, V> record) {
+                            records.add(record);
+                        }
+
+                        @Override
+                        public void close() {
+                            records.forEach(operator::process);
+                            operator.close();
+                        }
+                    };
+                }
+            };
+        }
+
+        @Override
+        public <K, V, VOut> WrappedFixedKeyProcessorSupplier<K, V, VOut> wrapFixedKeyProcessorSupplier(
+                String name, FixedKeyProcessorSupplier<K, V, VOut> supplier) {
+            return ProcessorWrapper.asWrappedFixedKey(supplier);
+        }
     }
 
     /** Keeps all records until it is closed. */

@@ -40,6 +40,9 @@ public abstract class GraphNode {
     /** Whether the node's time {@linkplain NodeTime#needsRecords needs its records}. Set before {@link #init}. */
     boolean followsTime;
 
+    /** Whether closing it runs user code: a processor, a transformer, or a wrapper's decorator. */
+    boolean hasUserCode;
+
     /** Null unless the node's details are published. */
     @Nullable
     BusyTimer busy;
@@ -247,7 +250,7 @@ public abstract class GraphNode {
     /** Loads the cached table updates for the keys with these hashes into the CPU cache. */
     void prefetchCache(int[] keyHashes) {}
 
-    /** Closes a user's processor while it may still forward and write. */
+    /** Closes the node's user code while it may still forward and write. */
     void finish() {}
 
     final StreamsException failureToClose(TaskId task, Throwable cause) {

@@ -409,6 +409,7 @@ public final class NodeContext extends TaskWideContext
     @Override
     public Runnable initUserCode(Object code, Runnable init) {
         BooleanSupplier hasRead = watchStores(task.stores()::readsOf);
+        node.hasUserCode = true;
         init.run();
         return watchFields(code, hasRead.getAsBoolean());
     }

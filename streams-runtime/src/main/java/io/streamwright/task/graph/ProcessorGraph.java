@@ -46,6 +46,9 @@ public final class ProcessorGraph {
     private static final Set<Class<?>> TAKE_RECORD_TIMESTAMP = Set.of(
             FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class, UsePartitionTimeOnInvalidTimestamp.class);
 
+    /** Code may receive the writes of its own {@code close()} for ever. */
+    private static final int CLOSING_ROUNDS = 3;
+
     private final Map<String, GraphNode> nodes = new LinkedHashMap<>();
     private final Set<String> outputTopics = new LinkedHashSet<>();
     private final SubTopology subTopology;
@@ -174,24 +177,27 @@ public final class ProcessorGraph {
     }
 
     /**
-     * Closes the users' processors within the open transaction, parents first, so that what they forward and write commits with it.
-     * A write to a table can reach a processor that is closed already. A new instance then takes it, and is closed in a second round.
+     * Closes all user code within the open transaction, parents first, so that what it forwards and writes commits with it. A write to a
+     * table can reach code that is closed already. A new instance then takes it, and is closed in the next round. Operators join in the
+     * second round, since a wrapper's decorator cannot be replaced.
      */
     public void finish() {
         task.punctuations().keepDueTimes();
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < CLOSING_ROUNDS; round++) {
             for (GraphNode node : nodes.values()) {
                 task.cursor().enterWithoutRecord(task.workTimeMs());
                 node.emitPending();
-                node.finish();
+                if (round > 0 || !node.time().isBuiltIn()) {
+                    node.finish();
+                }
                 tables.forwardAll();
             }
         }
     }
 
-    /** Returns whether it has a processor that is no operator of the DSL. */
-    public boolean hasUserProcessors() {
-        return nodes.values().stream().anyMatch(node -> !node.time().isBuiltIn());
+    /** Returns whether closing it runs user code. */
+    public boolean hasUserCode() {
+        return nodes.values().stream().anyMatch(node -> node.hasUserCode);
     }
 
     /** Closes all processors, then throws the first failure with the others suppressed. */

@@ -20,7 +20,6 @@ import io.streamwright.topology.ValueStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -72,6 +71,9 @@ final class ProcessorStep extends GraphNode {
 
     /** Whether the processor was closed within the open transaction. */
     private boolean isFinished;
+
+    /** The DSL operator that was closed in that way. It keeps its cache, and is not created again. */
+    private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> finishedOperator;
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
@@ -134,6 +136,7 @@ final class ProcessorStep extends GraphNode {
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
         }
         running = created;
+        hasUserCode |= !ProcessorNode.isOfDsl(instance);
         BooleanSupplier hasScanned = context.watchStores(task.stores()::scansOf);
         BooleanSupplier hasRead = context.watchStores(task.stores()::readsOf);
         try {
@@ -278,10 +281,16 @@ final class ProcessorStep extends GraphNode {
 
     @Override
     void finish() {
-        if (time().isBuiltIn() || running == null) {
+        var closing = running;
+        if (!hasUserCode || closing == null) {
             return;
         }
-        var closing = Objects.requireNonNull(detach());
+        if (time().isBuiltIn()) {
+            finishedOperator = closing;
+            running = null;
+        } else {
+            detach();
+        }
         isFinished = true;
         task.cursor().enterWithoutRecord(task.workTimeMs());
         task.cursor().moveTo(this);
@@ -297,6 +306,7 @@ final class ProcessorStep extends GraphNode {
         faults.check();
         task.punctuations().cancelAll(this);
         task.cursor().moveTo(null);
+        emitPending(); // a decorator may have passed records to its operator
     }
 
     @Override
@@ -308,6 +318,7 @@ final class ProcessorStep extends GraphNode {
             context.release();
         }
         isFinished = false;
+        finishedOperator = null;
     }
 
     private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> detach() {
@@ -321,9 +332,13 @@ final class ProcessorStep extends GraphNode {
 
     private Processor<@Nullable Object, @Nullable Object, Object, Object> run() {
         if (running == null && isFinished) { // a later processor has written to a table before this one
-            close();
-            init();
-            task.cursor().moveTo(this);
+            if (finishedOperator == null) {
+                close();
+                init();
+                task.cursor().moveTo(this);
+            } else {
+                running = finishedOperator;
+            }
         }
         if (running == null) {
             throw new IllegalStateException("processor " + name() + " is not initialized");

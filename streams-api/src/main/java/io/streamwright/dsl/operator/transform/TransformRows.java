@@ -1,10 +1,8 @@
 package io.streamwright.dsl.operator.transform;
 
-import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
-import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
@@ -81,11 +79,8 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
     }
 
     private Opened<K, V, VOut> start(ProcessorContext<?, ?> context, @Nullable RepeatedCalls repeats) {
-        ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer =
-                requireNonNull(supplier.get(), "transformer of a supplier");
-        TransformerContext view = new TransformerContext(context);
-        view.init(transformer);
-
+        var transformer = new RunningTransformer<K, V, VOut>(supplier);
+        transformer.init(context);
         if (repeats != null) {
             repeats.expectRepeats();
         }
@@ -94,8 +89,8 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
             public @Nullable ValueAndTimestamp<VOut> of(K key, @Nullable ValueAndTimestamp<V> row) {
                 long timestampMs = row == null ? UNKNOWN_MS : row.timestamp();
                 V input = ValueAndTimestamp.getValueOrNull(row);
-                Supplier<@Nullable VOut> transform = () ->
-                        view.<K, V, VOut>transform(transformer, CurrentRecord.withoutRecord(timestampMs), key, input);
+                Supplier<@Nullable VOut> transform =
+                        () -> transformer.transform(CurrentRecord.withoutRecord(timestampMs), key, input);
                 if (repeats == null) {
                     return ValueAndTimestamp.make(transform.get(), timestampMs);
                 }

@@ -1,12 +1,10 @@
 package io.streamwright.dsl.operator.transform;
 
-import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.TableProcessor;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
-import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -25,20 +23,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Change<V>, K, VOut> {
-    private final ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer;
+    private final RunningTransformer<K, V, VOut> transformer;
     private final TransformRows<?, ?, ?> rows;
-    private @Nullable TransformerContext view;
 
     /** Null if the table is materialized, or the transformer has no stores. */
     private @Nullable RepeatedCalls repeats;
 
     private TransformTableValues(
-            ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer,
+            ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier,
             TransformRows<?, ?, ?> rows,
             TableRole role) {
         super(role);
         this.rows = rows;
-        this.transformer = requireNonNull(transformer, "transformer of a supplier");
+        this.transformer = new RunningTransformer<K, V, VOut>(supplier);
     }
 
     /** Returns a processor supplier that declares the same stores as the transformer supplier. */
@@ -49,7 +46,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
         return new ProcessorSupplier<>() {
             @Override
             public Processor<K, Change<V>, K, Change<VOut>> get() {
-                return new TransformTableValues<K, V, VOut>(supplier.get(), rows, role);
+                return new TransformTableValues<K, V, VOut>(supplier, rows, role);
             }
 
             @Override
@@ -62,8 +59,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     @Override
     public void init(ProcessorContext<K, Change<VOut>> context) {
         super.init(context);
-        view = new TransformerContext(context);
-        view.init(transformer);
+        transformer.init(context);
         repeats = table == null ? rows.callsIn(context) : null;
         if (repeats != null) {
             repeats.clear();
@@ -104,8 +100,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     private @Nullable VOut transformed(Record<K, ?> record, @Nullable V value) {
         CurrentRecord work = new CurrentRecord(
                 record.timestamp(), record.headers(), context().recordMetadata());
-        return requireNonNull(view, "context of a transformer")
-                .<K, V, VOut>transform(transformer, work, record.key(), value);
+        return transformer.transform(work, record.key(), value);
     }
 
     @Override
