@@ -1,6 +1,10 @@
 package io.streamwright.log;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** A membership in a consumer group, used to fence offset commits (KIP-447). Thread-safe. */
 public interface GroupMembership extends AutoCloseable {
@@ -61,6 +65,17 @@ public interface GroupMembership extends AutoCloseable {
      */
     default void confirm(int usedGeneration) {
         // a sole member has no other owner to fence: a later member would have fenced this one
+    }
+
+    /**
+     * Confirms that stable offsets, which were read for partitions of this member, are the group's latest. Nothing may be
+     * committing them. May block.
+     *
+     * @param read has no entry for a partition without an offset
+     * @throws org.apache.kafka.common.errors.RetriableException if they may be older; read them again
+     */
+    default void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
+        // a log with one coordinator has no older offsets
     }
 
     /**

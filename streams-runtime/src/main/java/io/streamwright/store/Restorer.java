@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.function.IntPredicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,9 +66,11 @@ public final class Restorer implements AutoCloseable {
     /**
      * Starts to restore stores that have no open transaction.
      *
+     * @param offsets those at which the task has opened
      * @param prerequisite other work of the opening task; the process is not complete before this is done
      */
-    public synchronized RestoreProcess start(TaskStores stores, Future<?> prerequisite) {
+    public synchronized RestoreProcess start(
+            TaskStores stores, Map<TopicPartition, OffsetAndMetadata> offsets, Future<?> prerequisite) {
         snapshots.ifPresent(stores::useSnapshots);
         TaskStoresOptions options = stores.options();
         var tracker = new RestoreTracker(progress, stores.view());
@@ -79,7 +83,7 @@ public final class Restorer implements AutoCloseable {
                 FollowerRole.RESTORE,
                 tracker,
                 options.clock());
-        TaskReplica.allOf(stores).forEach(follower::add);
+        TaskReplica.allOf(stores).forEach(replica -> follower.add(replica, offsets));
         var process = new RestoreProcess(stores, tracker, follower, prerequisite, running::remove, this);
         running.put(process, options.taskId().subtopology());
         waitMs = 0;

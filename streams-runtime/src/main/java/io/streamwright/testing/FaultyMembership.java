@@ -2,7 +2,11 @@ package io.streamwright.testing;
 
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.Peers;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** Injects faults into the calls that end a group membership. */
 record FaultyMembership(GroupMembership membership, Faults faults) implements GroupMembership {
@@ -45,6 +49,11 @@ record FaultyMembership(GroupMembership membership, Faults faults) implements Gr
     @Override
     public void confirm(int usedGeneration) {
         membership.confirm(usedGeneration);
+    }
+
+    @Override
+    public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
+        membership.confirmOffsets(partitions, read);
     }
 
     @Override

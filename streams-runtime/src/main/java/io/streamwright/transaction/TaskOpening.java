@@ -161,7 +161,7 @@ final class TaskOpening {
                 stores.rebuild();
             }
             stores.view().catchUpTo(LastCommit.positions(offsets));
-            restore = resources.restorer().start(stores, participant.prepareRewind(offsets));
+            restore = resources.restorer().start(stores, offsets, participant.prepareRewind(offsets));
             moveTo(RESTORING);
         } catch (Throwable e) {
             failed(e, LogCall.OPEN, nowMs);

@@ -405,7 +405,8 @@ final class ChangelogFollowerTest {
 
     private ChangelogFollower follow(TaskStores stores, FollowerRole role) {
         var follower = new ChangelogFollower(log, new PartitionLookups(log), "app", role, new Counting(), clock);
-        TaskReplica.allOf(stores).forEach(follower::add);
+        TaskReplica.allOf(stores)
+                .forEach(replica -> follower.add(replica, log.topics().lastCommittedOffsets("app")));
         drain(follower);
         return follower;
     }

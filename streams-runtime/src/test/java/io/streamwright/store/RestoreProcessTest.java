@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,11 @@ final class RestoreProcessTest {
     }
 
     private void restore(TaskStores stores) {
-        try (SingleRestore process = new SingleRestore(log, stores, progress)) {
+        restore(stores, Map.of());
+    }
+
+    private void restore(TaskStores stores, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        try (SingleRestore process = new SingleRestore(log, stores, offsets, progress)) {
             int steps = 0;
             while (!process.step()) {
                 assertThat(++steps).isLessThan(MAX_STEPS);
@@ -282,16 +287,16 @@ final class RestoreProcessTest {
     }
 
     @Test
-    void sourceTopicAsChangelog_isRestoredUpToWhatTheApplicationHasConsumed() {
+    void sourceTopicAsChangelog_isRestoredUpToWhereTheTaskReadsOn() {
         // given
         TopicPartition source = new TopicPartition("input", 1);
         setup = new TaskSetup(directory)
                 .with(new TaskStore(TaskSetup.strings(StoreLocation.PERSISTENT, STORE), Optional.of(source), false));
         log.partition(source).record("a", "1").record("b", "2").record("a", "to be processed");
-        log.committed(source, 2);
+        log.committed(source, 1); // as a former coordinator would say
         try (TaskStores stores = setup.open()) {
             // when
-            restore(stores);
+            restore(stores, Map.of(source, new OffsetAndMetadata(2)));
             // then
             assertThat(content(stores)).containsEntry("a", "1").containsEntry("b", "2");
             assertThat(stores.position(STORE)).isEqualTo(2);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -171,7 +172,7 @@ final class RestorerTest {
                         TaskSetup.strings(StoreLocation.IN_MEMORY, STORE), Optional.of(changelog(task)), true))
                 .open();
         opened.add(stores);
-        return restorer.start(stores, prerequisite);
+        return restorer.start(stores, Map.of(), prerequisite);
     }
 
     private static TopicPartition changelog(int task) {

@@ -3,8 +3,11 @@ package io.streamwright.store;
 import io.streamwright.log.LogClient;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** Restores one task's stores as a worker would. */
 final class SingleRestore implements AutoCloseable {
@@ -12,8 +15,16 @@ final class SingleRestore implements AutoCloseable {
     private final RestoreProcess process;
 
     SingleRestore(LogClient log, TaskStores stores, RestoreProgress progress) {
+        this(log, stores, Map.of(), progress);
+    }
+
+    SingleRestore(
+            LogClient log,
+            TaskStores stores,
+            Map<TopicPartition, OffsetAndMetadata> offsets,
+            RestoreProgress progress) {
         restorer = new Restorer(log, progress);
-        process = restorer.start(stores, CompletableFuture.completedFuture(null));
+        process = restorer.start(stores, offsets, CompletableFuture.completedFuture(null));
     }
 
     /** Applies at most one poll's records, and returns whether the stores are restored. */

@@ -627,7 +627,7 @@ final class SnapshotsTest {
         Instance() {
             setup.clock = clock;
             stores = setup.open();
-            process = restorer.start(stores, CompletableFuture.completedFuture(null));
+            process = restorer.start(stores, Map.of(), CompletableFuture.completedFuture(null));
         }
 
         /** Like a worker, steps only if the process is not waiting. */

@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -81,6 +82,7 @@ final class KafkaMembership implements GroupMembership {
     private final MemberRebalances rebalances;
     private final OtherMembers others;
     private final Consumer<byte[], byte[]> consumer;
+    private final CurrentOffsets offsets;
     private final AclFailures acls;
     private final Runnable onClose;
     private final Peers peers;
@@ -116,6 +118,7 @@ final class KafkaMembership implements GroupMembership {
         config.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(GroupAssignor.class.getName()));
         config.put(GroupAssignor.REBALANCES, rebalances);
         this.consumer = ClassLoading.call(() -> clients.getConsumer(config));
+        this.offsets = new CurrentOffsets(consumer, this::requestRound);
         this.acls = AclFailures.of(config);
         this.peers = new KafkaPeers(this, rebalances, consumer::wakeup, settings, clients, admin);
         this.thread = LoopThread.start(threadName, this::run);
@@ -275,11 +278,12 @@ final class KafkaMembership implements GroupMembership {
      */
     private boolean step() {
         try {
+            boolean hasReads = offsets.serve();
             if (rebalances.isRebalanceWanted()) {
                 consumer.enforceRebalance("a member requested a new assignment");
             }
             try {
-                consumer.poll(POLL);
+                consumer.poll(hasReads ? Duration.ZERO : POLL);
             } finally { // a poll can complete the join, and then be woken
                 if (consumer.groupMetadata().generationId() >= 0) {
                     others.gone();
@@ -330,6 +334,14 @@ final class KafkaMembership implements GroupMembership {
                 ? own.rebalances.place()
                 : new ConsumerGroupMetadata(
                         membership.groupId(), membership.generation(), membership.memberId(), Optional.empty());
+    }
+
+    /** Tells a member of offsets whose commit is about to be requested. */
+    static void committing(
+            GroupMembership membership, ConsumerGroupMetadata sent, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        if (membership instanceof KafkaMembership own) {
+            own.offsets.committing(offsets, sent.generationId());
+        }
     }
 
     /**
@@ -403,13 +415,23 @@ final class KafkaMembership implements GroupMembership {
     }
 
     @Override
-    public void confirm(int usedGeneration) {
+    public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
+        requireMember();
+        offsets.confirm(partitions, read, generation());
+    }
+
+    private void requireMember() {
         if (ended) {
             var refused = new CommitFailedException("this instance is not a member of group " + groupId()
                     + " any more: its tasks may have been reassigned");
             refused.initCause(endedBy);
             throw refused;
         }
+    }
+
+    @Override
+    public void confirm(int usedGeneration) {
+        requireMember();
         // The member's own view may be stale after a pause, so the coordinator is asked.
         String memberId = memberId();
         ConsumerGroupDescription group;

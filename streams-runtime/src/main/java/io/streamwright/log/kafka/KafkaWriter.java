@@ -342,6 +342,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             open.fail(KafkaFailures.of(failure));
             throwFailureOf(open);
         }
+        open.beforeCommit(() -> KafkaMembership.committing(membership, member, added));
         var _ = call(() -> sendOffsets(open, added, member, membership)).exceptionally(unexpected -> {
             open.fail(new KafkaException("the offsets of " + transactionalId + " were not sent", unexpected));
             return null;
@@ -461,7 +462,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     private CommitResult commit(OpenTransaction open) {
         throwFailureOf(open);
-        open.targets().commitRequested();
+        open.commitRequested();
         try {
             producer.commitTransaction();
         } catch (TimeoutException | InterruptException noResponse) {

@@ -4,7 +4,9 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -18,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writer-side state of one transaction.
  *
- * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail}, {@link #validation} and {@link
- * #commitUnanswered} may be called from producer and blocking-call threads.
+ * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail}, {@link #validation}, {@link
+ * #commitRequested} and {@link #commitUnanswered} may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
     private final TransactionTargets targets = new TransactionTargets();
     private final Map<TopicPartition, Destination> destinations = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+    private final Queue<Runnable> beforeCommit = new ConcurrentLinkedQueue<>();
     // Volatile: set by the committing thread, read by the owner.
     private volatile @Nullable RuntimeException unansweredCommit;
 
@@ -83,6 +86,16 @@ final class OpenTransaction {
     @Nullable
     RuntimeException failure() {
         return failure.get();
+    }
+
+    void beforeCommit(Runnable action) {
+        beforeCommit.add(action);
+    }
+
+    /** Call it before the producer is told to commit. */
+    void commitRequested() {
+        beforeCommit.forEach(Runnable::run);
+        targets.commitRequested();
     }
 
     void commitUnanswered(RuntimeException error) {

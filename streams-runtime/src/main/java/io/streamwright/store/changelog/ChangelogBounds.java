@@ -47,14 +47,13 @@ record ChangelogBounds(
      */
     static CompletableFuture<ChangelogBounds> lookUp(
             PartitionLookups lookups,
-            String groupId,
+            CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed,
             Replica replica,
             Map<TopicPartition, Long> tombstoneHorizons,
             long timeMs,
             boolean mayRebuild,
             FollowerRole role) {
         List<TopicPartition> partitions = replica.partitions();
-        var committed = committedOffsets(lookups, groupId, replica, role);
         var topicId = lookups.topicId(partitions.get(0));
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
@@ -107,30 +106,6 @@ record ChangelogBounds(
                 .thenApply(stable -> Maps.toMap(
                         positions.keySet(),
                         partition -> Math.max(offset(stable, partition), offset(positions, partition))));
-    }
-
-    /**
-     * Looks up the committed offset of a source topic that serves as a changelog. An active task needs the stable offset, at
-     * which it will read on: other lookups can be behind, and leave out a topic without an error.
-     *
-     * <p>Stable offsets are unavailable for as long as the active task commits. So a standby requests them only if its store
-     * seems to be ahead, which a commit whose markers are still being written would explain.
-     */
-    private static CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets(
-            PartitionLookups lookups, String groupId, Replica replica, FollowerRole role) {
-        if (!replica.endsAtCommittedOffset()) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-        List<TopicPartition> sources = replica.partitions();
-        if (role == FollowerRole.RESTORE) {
-            return lookups.stableCommitted(groupId, sources);
-        }
-        TopicPartition source = sources.get(0); // a task's store has one
-        long position = replica.position(source);
-        return lookups.lastCommitted(groupId, sources)
-                .thenCompose(last -> position <= offset(last, source).offset()
-                        ? CompletableFuture.completedFuture(last)
-                        : lookups.stableCommitted(groupId, sources));
     }
 
     long startOffset(TopicPartition partition) {

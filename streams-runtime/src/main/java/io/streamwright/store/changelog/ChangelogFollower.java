@@ -98,9 +98,14 @@ public final class ChangelogFollower implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Adds a store, which is positioned from the next step on. */
+    /** Adds a standby's store or a global one, which is positioned from the next step on. */
     public void add(Replica replica) {
-        stores.put(replica, new Followed(replica));
+        add(replica, Map.of());
+    }
+
+    /** Adds the store of an active task. If its changelog is a source topic, it is restored up to where the task reads on. */
+    public void add(Replica replica, Map<TopicPartition, OffsetAndMetadata> inputOffsets) {
+        stores.put(replica, new Followed(replica, inputOffsets));
         replica.partitions().forEach(reader::prepare);
     }
 
@@ -207,6 +212,7 @@ public final class ChangelogFollower implements AutoCloseable {
     /** A store with the state of reading its changelog. */
     private final class Followed {
         private final Replica replica;
+        private final Map<TopicPartition, OffsetAndMetadata> inputOffsets;
         private final ReplicaVerifier verifier;
         private final List<ChangelogCursor> cursors;
         private final PeriodicLookup<ChangelogBounds> newBounds;
@@ -222,9 +228,10 @@ public final class ChangelogFollower implements AutoCloseable {
 
         private boolean hasRequestedSnapshot;
 
-        Followed(Replica replica) {
+        Followed(Replica replica, Map<TopicPartition, OffsetAndMetadata> inputOffsets) {
             boolean stopsAtEnd = role == FollowerRole.RESTORE || replica.endsAtCommittedOffset();
             this.replica = replica;
+            this.inputOffsets = inputOffsets;
             this.verifier = new ReplicaVerifier(replica, log.topics().canDelete(), role == FollowerRole.GLOBAL, clock);
             this.cursors = replica.partitions().stream()
                     .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd, clock))
@@ -236,7 +243,31 @@ public final class ChangelogFollower implements AutoCloseable {
 
         private CompletableFuture<ChangelogBounds> lookUpBounds(boolean mayRebuild) {
             return ChangelogBounds.lookUp(
-                    lookups, groupId, replica, tombstoneHorizons(), clock.nowMs(), mayRebuild, role);
+                    lookups, committedOffsets(), replica, tombstoneHorizons(), clock.nowMs(), mayRebuild, role);
+        }
+
+        /**
+         * Returns the committed offset of a source topic that serves as a changelog.
+         *
+         * <p>Stable offsets are unavailable for as long as the active task commits. So a standby requests them only if its store
+         * seems to be ahead, which a commit whose markers are still being written would explain.
+         */
+        private CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets() {
+            if (!replica.endsAtCommittedOffset()) {
+                return CompletableFuture.completedFuture(Map.of());
+            }
+            List<TopicPartition> sources = replica.partitions();
+            TopicPartition source = Iterables.getOnlyElement(sources);
+            if (role == FollowerRole.RESTORE) {
+                return CompletableFuture.completedFuture(
+                        Map.of(source, inputOffsets.getOrDefault(source, new OffsetAndMetadata(0))));
+            }
+            long position = replica.position(source);
+            return lookups.lastCommitted(groupId, sources)
+                    .thenCompose(last ->
+                            position <= Iterables.getOnlyElement(last.values()).offset()
+                                    ? CompletableFuture.completedFuture(last)
+                                    : lookups.stableCommitted(groupId, sources));
         }
 
         /** Does not block: only the embedded log reports horizons. */

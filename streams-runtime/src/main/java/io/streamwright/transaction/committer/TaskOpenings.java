@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableSet;
 import io.streamwright.loop.SteppedLoop;
 import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the tasks of some committers, many with one request.
  *
- * <p>A task is open once its committed offsets are stable. Every shared transaction carries the offsets of its tasks, so
+ * <p>A task is open once its committed offsets are stable, and confirmed as the latest. Every shared transaction carries the offsets of its tasks, so
  * one that could still commit keeps them unstable. A previous owner with a producer for each task is fenced first if
  * that is safe now. Otherwise the generation alone fences it, as it does every other owner.
  *
@@ -142,12 +144,11 @@ final class TaskOpenings implements SteppedLoop {
     }
 
     private void fetchOffsets(List<Request> batch) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = shared.topics()
-                .committedOffsets(
-                        shared.membership().groupId(),
-                        batch.stream()
-                                .flatMap(request -> request.inputs.stream())
-                                .toList());
+        Set<TopicPartition> inputs =
+                batch.stream().flatMap(request -> request.inputs.stream()).collect(ImmutableSet.toImmutableSet());
+        Map<TopicPartition, OffsetAndMetadata> offsets =
+                shared.topics().committedOffsets(shared.membership().groupId(), inputs);
+        shared.membership().confirmOffsets(inputs, offsets);
         for (Request request : batch) {
             request.reply.complete(request.inputs.stream()
                     .filter(offsets::containsKey)
@@ -156,10 +157,10 @@ final class TaskOpenings implements SteppedLoop {
         }
     }
 
-    /** Unstable offsets are no error at first: the previous owner's last commit may still be completing. */
+    /** Unstable or unconfirmed offsets are no error at first: the previous owner's last commit or a rebalance may still be completing. */
     private void failed(Request request, RuntimeException error, long nowMs) {
         long waitedMs = nowMs - request.sinceMs;
-        if (error instanceof UnstableOffsetCommitException
+        if ((error instanceof UnstableOffsetCommitException || error instanceof CoordinatorNotAvailableException)
                 && waitedMs < shared.settings().openTimeout().toMillis()) {
             request.dueMs = nowMs + Math.max(FIRST_BACKOFF_MS, waitedMs / 2);
         } else {

@@ -1,0 +1,125 @@
+package io.streamwright.log.kafka;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a group's current offsets from those of a former coordinator, which goes on responding while it is cut off from its controller.
+ *
+ * <p><b>Rule: a read counts only if it is tied to a write that no commit of the partition has followed.</b> A former coordinator cannot write.
+ *
+ * <ul>
+ *   <li>If this member has asked for a commit in the present generation, the read must return that commit. Otherwise the transaction was
+ *       aborted, or the response is old. A rebalance decides which.
+ *   <li>All other commits precede the generation. So the coordinator that has written it must return the same offsets, to the member's consumer.
+ * </ul>
+ *
+ * <p>Thread-safe, but only the thread that polls the consumer may call {@link #serve}.
+ */
+final class CurrentOffsets {
+    /** The consumer repeats a request for this long, and takes no part in a rebalance meanwhile. */
+    private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+
+    private final Consumer<?, ?> consumer;
+    private final Runnable requestRebalance;
+    private final Map<TopicPartition, Commit> lastCommits = new ConcurrentHashMap<>();
+    private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger doubtedGeneration = new AtomicInteger(Integer.MIN_VALUE);
+
+    CurrentOffsets(Consumer<?, ?> consumer, Runnable requestRebalance) {
+        this.consumer = consumer;
+        this.requestRebalance = requestRebalance;
+    }
+
+    /** Notes the offsets of a transaction, before its commit is requested. */
+    void committing(Map<TopicPartition, OffsetAndMetadata> offsets, int generation) {
+        offsets.forEach((partition, offset) -> lastCommits.put(partition, new Commit(offset, generation)));
+    }
+
+    /** Implements {@link io.streamwright.log.GroupMembership#confirmOffsets}. */
+    void confirm(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read, int generation) {
+        Set<TopicPartition> earlier = new HashSet<>();
+        for (TopicPartition partition : partitions) {
+            Commit last = lastCommits.get(partition);
+            if (last == null || last.generation() < generation) {
+                earlier.add(partition);
+            } else if (!isSame(last.offset(), read.get(partition))) {
+                if (doubtedGeneration.getAndAccumulate(generation, Math::max) < generation) {
+                    requestRebalance.run();
+                }
+                throw new UnstableOffsetCommitException("the offset of " + partition
+                        + " is not the one that this instance has last tried to commit: a rebalance must confirm it");
+            }
+        }
+        Map<TopicPartition, OffsetAndMetadata> ofMember = earlier.isEmpty() ? Map.of() : readAsMember(earlier);
+        for (TopicPartition partition : earlier) {
+            if (!isSame(ofMember.get(partition), read.get(partition))) {
+                throw new UnstableOffsetCommitException("two brokers report different offsets of " + partition
+                        + ": one of them is no longer the group's coordinator");
+            }
+        }
+    }
+
+    private static boolean isSame(@Nullable OffsetAndMetadata one, @Nullable OffsetAndMetadata other) {
+        return (one == null || other == null)
+                ? Objects.equals(one, other)
+                : one.offset() == other.offset() && one.metadata().equals(other.metadata());
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> readAsMember(Set<TopicPartition> partitions) {
+        var read = new Read(partitions, new CompletableFuture<>());
+        reads.add(read);
+        consumer.wakeup();
+        try {
+            return KafkaFailures.await(read.reply().orTimeout(READ_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException late) {
+            throw new CoordinatorNotAvailableException(
+                    "the group's coordinator has not confirmed the offsets, which it cannot during a rebalance", late);
+        } finally {
+            reads.remove(read);
+        }
+    }
+
+    /**
+     * Makes the first read that waits, and returns whether there are more.
+     *
+     * @throws WakeupException if the consumer was woken; the read then still waits
+     */
+    boolean serve() {
+        Read read = reads.peek();
+        if (read != null) {
+            try {
+                read.reply().complete(consumer.committed(read.partitions(), READ_LIMIT));
+            } catch (WakeupException woken) {
+                throw woken;
+            } catch (KafkaException failure) {
+                read.reply().completeExceptionally(failure);
+            }
+            reads.remove(read);
+        }
+        return !reads.isEmpty();
+    }
+
+    private record Commit(OffsetAndMetadata offset, int generation) {}
+
+    private record Read(
+            Set<TopicPartition> partitions, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> reply) {}
+}
