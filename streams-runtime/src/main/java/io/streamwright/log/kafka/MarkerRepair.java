@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Maps;
+import io.streamwright.log.client.Refusals;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,13 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the transactions that are open in a partition although their coordinator has ended them.
@@ -34,6 +41,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Thread-safe.
  */
 record MarkerRepair(AdminRequests requests) {
+    private static final Logger LOG = LoggerFactory.getLogger(MarkerRepair.class);
     private static final String GUIDE = "docs/operate/kafka.md#skipped-markers";
 
     /** Implements {@link io.streamwright.log.LogTopics#repairMarkers} for one partition. */
@@ -63,8 +71,25 @@ record MarkerRepair(AdminRequests requests) {
         return end(open, commits);
     }
 
+    /** Writes the marker of a transaction whose outcome is proven. If that is left to an administrator, {@code report} gets the message. */
+    Attempt tryEnd(Open open, Consumer<String> report) {
+        try {
+            LOG.warn("{}, which a broker had skipped (KAFKA-20734)", end(open, open.state() == State.COMMITTED));
+            return Attempt.WRITTEN;
+        } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException outdated) {
+            LOG.debug("the leader has a later marker than the broker that has said: {}", open.describe(), outdated);
+            return Attempt.FAILED;
+        } catch (RetriableException unanswered) {
+            LOG.info("{}, and its marker will be written again: {}", open.describe(), unanswered.toString());
+            return Attempt.UNANSWERED;
+        } catch (KafkaException failure) {
+            report.accept("this application cannot write a marker (" + failure + "): " + open.explain());
+            return Refusals.isRefusal(failure) ? Attempt.REFUSED : Attempt.FAILED;
+        }
+    }
+
     /** Writes a marker, and returns a line that says so. */
-    String end(Open open, boolean commits) {
+    private String end(Open open, boolean commits) {
         EndMarkers.write(requests.admin(), open.partition(), open.producer(), commits, requests.timeoutMs());
         return open.describe() + ": wrote its " + (commits ? "commit" : "abort") + " marker";
     }
@@ -167,6 +192,16 @@ record MarkerRepair(AdminRequests requests) {
                             ? "Let an administrator run: streamwright transactions --repair " + partition.topic()
                             : "An administrator must find out its outcome: see " + GUIDE);
         }
+    }
+
+    /** How an attempt to write a marker has ended. */
+    enum Attempt {
+        WRITTEN,
+        /** The broker may no longer lead the partition, whose present leader may have the marker. */
+        UNANSWERED,
+        /** The cluster does not let this client write markers. */
+        REFUSED,
+        FAILED
     }
 
     /** What the coordinator's answer proves about such a transaction. */

@@ -20,8 +20,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,15 +121,8 @@ final class MarkerSweep implements Runnable {
     }
 
     private void end(Open open) {
-        try {
-            LOG.warn("{}, which a broker had skipped (KAFKA-20734)", repair.end(open, open.state() == State.COMMITTED));
-        } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException outdated) {
-            LOG.debug("the leader has a later marker than the broker that has said: {}", open.describe(), outdated);
-        } catch (KafkaException failure) {
-            if (Refusals.isRefusal(failure)) {
-                refused.put(open.partition(), true);
-            }
-            LOG.error("this application cannot write a marker ({}): {}", failure.toString(), open.explain());
+        if (repair.tryEnd(open, LOG::error) == MarkerRepair.Attempt.REFUSED) {
+            refused.put(open.partition(), true);
         }
     }
 

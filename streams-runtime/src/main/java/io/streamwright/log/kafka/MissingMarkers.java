@@ -11,7 +11,6 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.client.Refusals;
 import io.streamwright.log.kafka.Doubts.Doubt;
 import io.streamwright.log.kafka.MarkerRepair.Open;
 import io.streamwright.log.kafka.MarkerRepair.State;
@@ -40,15 +39,12 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -484,19 +480,15 @@ final class MissingMarkers {
         if (!open.hasOutcome() || denied.getIfPresent(partition) != null) {
             return Marker.IN_DOUBT;
         }
-        try {
-            LOG.warn("{}, which a broker had skipped (KAFKA-20734)", repair.end(open, open.state() == State.COMMITTED));
-            return Marker.PRESENT;
-        } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException outdated) {
-            LOG.debug("the leader has a later marker than the broker that has said: {}", open.describe(), outdated);
-            return Marker.IN_DOUBT;
-        } catch (KafkaException failure) {
-            if (Refusals.isRefusal(failure)) {
+        return switch (repair.tryEnd(open, this::report)) {
+            case WRITTEN -> Marker.PRESENT;
+            case UNANSWERED -> Marker.PENDING;
+            case FAILED -> Marker.IN_DOUBT;
+            case REFUSED -> {
                 denied.put(partition, true);
+                yield Marker.IN_DOUBT;
             }
-            report("this application cannot write a marker (" + failure + "): " + open.explain());
-            return failure instanceof RetriableException ? Marker.PENDING : Marker.IN_DOUBT;
-        }
+        };
     }
 
     private void report(String message) {
