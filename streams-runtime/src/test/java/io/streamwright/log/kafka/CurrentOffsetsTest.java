@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,16 +11,18 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -50,18 +53,19 @@ final class CurrentOffsetsTest {
     private final String address = KafkaBroker.shared().address();
     private final String name = "current-" + UUID.randomUUID();
     private final TopicPartition input = new TopicPartition(name, 0);
+    private final TopicPartition output = new TopicPartition(name + "-copy", 0);
     private final LogClient log = Logs.open(address, Map.of());
     private final Admin admin = Admin.create(Map.of("bootstrap.servers", address));
     private final Producer<String, String> producer =
             new KafkaProducer<>(Map.of("bootstrap.servers", address), new StringSerializer(), new StringSerializer());
-    private final List<String> processed = new CopyOnWriteArrayList<>();
     private final Clients clients = new Clients();
 
     @TempDir
     private Path state;
 
     @BeforeEach
-    void createInput() {
+    void createTopics() {
+        log.topics().create(new TopicSpec(output.topic(), 1, Map.of()));
         log.topics().create(new TopicSpec(name, 1, Map.of()));
     }
 
@@ -85,7 +89,7 @@ final class CurrentOffsetsTest {
             process("c");
         }
 
-        assertThat(processed).containsExactly("a", "b", "c");
+        assertThat(copies()).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -103,11 +107,11 @@ final class CurrentOffsetsTest {
             process("c");
         }
 
-        assertThat(processed).containsExactly("a", "b", "c");
+        assertThat(copies()).containsExactly("a", "b", "c");
     }
 
     @Test
-    void commitWithoutAResponseWasAborted_itsRecordIsProcessedAgain() {
+    void commitWithoutAResponseWasAborted_itsRecordIsCopiedOnce() {
         try (var _ = start()) {
             process("a");
             clients.nextCommit.set(_ -> {});
@@ -115,13 +119,12 @@ final class CurrentOffsetsTest {
             process("b");
         }
 
-        assertThat(processed).containsExactly("a", "b", "b");
+        assertThat(copies()).containsExactly("a", "b");
     }
 
     private StreamsApp start() {
         var builder = new StreamsBuilder();
-        builder.stream(name, Consumed.with(Serdes.String(), Serdes.String()))
-                .foreach((_, value) -> processed.add(value));
+        builder.stream(name, Consumed.with(Serdes.String(), Serdes.String())).to(output.topic());
         var settings = new Properties();
         settings.putAll(Map.of("application.id", name, "bootstrap.servers", address, "state.dir", state.toString()));
         var app = new StreamsApp(builder.build(), settings, clients, Time.SYSTEM);
@@ -138,11 +141,18 @@ final class CurrentOffsetsTest {
         });
     }
 
+    private List<String> copies() {
+        List<String> values = new ArrayList<>();
+        long endOffset = log.topics().endOffsets(Set.of(output)).get(output);
+        CommittedScan.scan(log, output, 0, endOffset, record -> values.add(new String(record.value(), UTF_8)));
+        return values;
+    }
+
     @SuppressWarnings("unchecked") // a proxy has no type arguments
     private final class Clients extends DefaultKafkaClientSupplier {
         final AtomicInteger oldResponses = new AtomicInteger();
 
-        /** Takes the place of a commit, which then fails. */
+        /** Takes the place of the next commit with a record, which then fails. */
         final AtomicReference<java.util.function.Consumer<Runnable>> nextCommit = new AtomicReference<>();
 
         /** A member that is with a former coordinator finds the present one in its next rebalance. */
@@ -188,8 +198,12 @@ final class CurrentOffsetsTest {
         @Override
         public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
             Producer<byte[], byte[]> real = super.getProducer(config);
+            var hasRecord = new AtomicBoolean();
             return Proxies.around(Producer.class, real, (method, _, call) -> {
-                var instead = method.equals("commitTransaction") ? nextCommit.getAndSet(null) : null;
+                hasRecord.compareAndSet(false, method.equals("send"));
+                var instead = method.equals("commitTransaction") && hasRecord.getAndSet(false)
+                        ? nextCommit.getAndSet(null)
+                        : null;
                 if (instead == null) {
                     return call.get();
                 }
