@@ -33,7 +33,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void drainedApplication_readsNothingUntilItIsResumed(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "drained", directory);
                 StreamsApp app = Payments.application(payments.original())) {
@@ -66,7 +66,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void queuedReplays_areAppliedOnce(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "replay", directory)) {
             assertThat(deadLetters(payments))
@@ -84,7 +84,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void restoreToBeforeTheFailures_voidsTheDeadLettersAndDropsTheirReplays(String release, @TempDir Path directory)
             throws Exception {
         try (var payments = Payments.unzip(release, "replay", directory)) {
@@ -111,7 +111,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void liveSavepointIsRestored_continuesAtItsCutAndVoidsOnlyLaterDeadLetters(String release, @TempDir Path directory)
             throws Exception {
         try (var payments = Payments.unzip(release, "live-savepoint", directory)) {
@@ -143,7 +143,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void waitingEdit_isEmittedOnceAndBeforeTheInput(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "edited", directory)) {
             Payments.run(payments.original());
@@ -154,7 +154,7 @@ class ReleasedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void editedSavepointIsRestored_emitsItsEdit(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "edited", directory)) {
             payments.log().topics().delete("blue-sums-streamwright-edits-changelog");

@@ -32,7 +32,7 @@ class ReleasedFillTest {
 
     /** The remaining rows include those whose commit was under way at the halt. */
     @ParameterizedTest
-    @CsvSource("c84da666, 201")
+    @CsvSource({"c84da666, 201", "049d7639, 200", "1daf23ee, 201"})
     void halfFilledAggregation_getsOnlyTheRemainingRows(String release, int remainingRows, @TempDir Path directory)
             throws Exception {
         Release.unzip("state-" + release + "-half-filled.zip", directory);

@@ -32,7 +32,12 @@ final class ReleasedGlobalTableTest {
     private String address;
 
     @ParameterizedTest
-    @CsvSource({"d1334c59, shop-price-list-changelog-key", "c84da666, prices-key"})
+    @CsvSource({
+        "d1334c59, shop-price-list-changelog-key",
+        "c84da666, prices-key",
+        "049d7639, prices-key",
+        "1daf23ee, prices-key"
+    })
     void localStateIsKept_rowsAreFoundUnderTheirSubject(String release, String subject, @TempDir Path directory)
             throws Exception {
         unzip(release, directory);

@@ -34,7 +34,7 @@ class ReleasedShadowTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void shadow_agreesSinceItsSavepointAndTakesOver(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "shadow", directory);
                 StreamsApp original = Payments.application(payments.original());
@@ -81,7 +81,7 @@ class ReleasedShadowTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void interruptedSwitch_staysAtTheCutUntilItIsRepeated(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "half-switched", directory);
                 StreamsApp shadow = Payments.application(payments.shadow())) {
@@ -111,7 +111,7 @@ class ReleasedShadowTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void retiredApplication_refusesToStart(String release, @TempDir Path directory) throws Exception {
         try (var payments = Payments.unzip(release, "retired", directory);
                 StreamsApp app = Payments.application(payments.original())) {
@@ -121,7 +121,7 @@ class ReleasedShadowTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void successor_writesTheRealOutputWithOrWithoutItsShadowSetting(String release, @TempDir Path directory)
             throws Exception {
         try (var payments = Payments.unzip(release, "retired", directory)) {

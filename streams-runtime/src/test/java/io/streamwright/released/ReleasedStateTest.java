@@ -149,7 +149,7 @@ class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"43e9629b", "c84da666"})
+    @ValueSource(strings = {"43e9629b", "c84da666", "049d7639", "1daf23ee"})
     void upgradeThatAddsViews_fillsOnlyThose(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-killed.zip", directory);
         String address = "embedded:" + directory.resolve("killed");
@@ -230,7 +230,7 @@ class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "c84da666")
+    @ValueSource(strings = {"c84da666", "049d7639", "1daf23ee"})
     void savepointOfLaterRelease_replacesLostChangelogsAndContinuesWithTheSameOutputs(
             String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-snapshots.zip", directory);
@@ -263,7 +263,7 @@ class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"d1334c59", "c84da666"})
+    @ValueSource(strings = {"d1334c59", "c84da666", "049d7639", "1daf23ee"})
     void snapshots_fillAnEmptyDiskWithoutChangelogRecords(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-snapshots.zip", directory);
         String address = "embedded:" + directory.resolve("snapshots/log");

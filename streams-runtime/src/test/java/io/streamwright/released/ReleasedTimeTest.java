@@ -52,7 +52,7 @@ class ReleasedTimeTest {
     private static final Serde<Long> LONG = Serdes.Long();
 
     @ParameterizedTest
-    @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59", "c84da666"})
+    @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59", "c84da666", "049d7639", "1daf23ee"})
     @Tag("slow")
     void openWindows_closeWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-time.zip", directory);

@@ -66,7 +66,7 @@ class ReleasedWorkTest {
     private static final TimerStore<String, String> TIMERS = new TimerStore<>("reminders", STRING, STRING);
 
     @ParameterizedTest
-    @ValueSource(strings = {"bdb322fd", "d1334c59", "c84da666"})
+    @ValueSource(strings = {"bdb322fd", "d1334c59", "c84da666", "049d7639", "1daf23ee"})
     void pendingWork_endsWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-work.zip", directory);
         String address = "embedded:" + directory.resolve("work/log");
