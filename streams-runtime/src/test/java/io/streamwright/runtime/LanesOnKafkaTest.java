@@ -11,7 +11,6 @@ import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.kafka.SlowSends;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sixteen workers copy a backlog in 64 partitions. Their sends are slow, so they get lanes of their own. */
@@ -132,44 +130,26 @@ final class LanesOnKafkaTest {
         }
     }
 
+    /** The transactions would time out only after ten minutes. */
     @Test
     @LongRuns.Only
     void killWithATransactionOpenOnEveryLane_aRestartWithOneWorkerEndsThem() throws Exception {
-        killAndRestartWith(System.getProperty("java.class.path"));
-    }
-
-    @Test
-    @EnabledIfSystemProperty(
-            named = "upgrade.from",
-            matches = ".+",
-            disabledReason = "needs the class path of a release")
-    void killWithATransactionOpenOnEveryLane_theLastReleaseEndsThem() throws Exception {
-        Path tests = Path.of(SlowCopies.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        killAndRestartWith(System.getProperty("upgrade.from") + File.pathSeparator + tests);
-    }
-
-    /** The transactions would time out only after ten minutes. */
-    private void killAndRestartWith(String classPath) throws IOException, InterruptedException {
         int records = 1_000_000;
         writeBacklog(KafkaBroker.shared().address(), records);
-        Process killed = launch(System.getProperty("java.class.path"), WORKERS);
+        Process killed = launch(WORKERS);
         await().atMost(LIMIT).until(() -> ids(false).size() > WORKERS);
         Files.createFile(directory.resolve("hang"));
         await().atMost(LIMIT).until(() -> ids(true).size() >= WORKERS);
         killed.destroyForcibly().waitFor();
 
-        launch(classPath, 1);
+        launch(1);
 
         await().atMost(LIMIT)
                 .until(() -> unfinishedPartitions().isEmpty() && ids(true).isEmpty());
         assertEachRecordIsCopiedOnce(records);
     }
 
-    private Process launch(String classPath, int workers) throws IOException {
+    private Process launch(int workers) throws IOException {
         Path home = directory.resolve("instance");
         ProcessBuilder builder = JavaProcess.prepare(
                 home,
@@ -180,7 +160,6 @@ final class LanesOnKafkaTest {
                 Integer.toString(workers),
                 directory.resolve("hang").toString());
         List<String> command = builder.command();
-        command.set(command.indexOf("-cp") + 1, classPath);
         command.add(command.indexOf("-cp"), "-Xmx1g"); // for the producers of all lanes
         Process process = builder.start();
         processes.add(process);

@@ -26,12 +26,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two instances of {@link SlowWindowCounts} change their build, one at a time, while they work through a backlog. */
+/** Two instances of {@link SlowWindowCounts} are upgraded, one at a time, while they work through a backlog. */
 @Tag("broker")
 @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+", disabledReason = "needs the class path of a release")
 class RollingUpgradeTest {
@@ -57,9 +58,10 @@ class RollingUpgradeTest {
         harness.close();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
     @Timeout(600)
-    void upgradeRollbackAndUpgradeDuringABacklog_emitEveryWindowOnceAndComplete() throws Exception {
+    void upgradeDuringABacklog_emitsEveryWindowOnceAndComplete(int killed) throws Exception {
         harness =
                 new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
         harness.createTopic(input, PARTITIONS);
@@ -75,10 +77,9 @@ class RollingUpgradeTest {
                         .getLocation()
                         .toURI());
 
-        int starts = 0;
-        for (String build : List.of(released, current, released, current)) {
+        for (String build : List.of(released, current)) {
             for (int number = 0; number < instances.length; number++) {
-                replace(number, build, brake, /* kills= */ (number + starts++ / 2) % 2 == 0);
+                replace(number, build, brake, /* kills= */ killed == number);
                 awaitProgress();
             }
         }

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.Serdes;
 
-/** An instance that copies a topic with {@link SlowSends} until its standard input ends. It uses only API that earlier releases have too. */
+/** An instance that copies a topic with {@link SlowSends} until its standard input ends. */
 final class SlowCopies {
     private SlowCopies() {}
 

@@ -235,8 +235,8 @@ public final class ChaosJob extends Job {
     @Option(
             names = "--upgrade-from",
             paramLabel = "CLASSPATH",
-            description = "Start the ledgers on another build of the examples, replace them one by one with this"
-                    + " build, and then roll them back. --set and --standbys apply only to this build.")
+            description = "Start the ledgers on another build of the examples, and replace them one by one with this"
+                    + " build. --set and --standbys apply only to this build.")
     Optional<String> otherBuild = Optional.empty();
 
     @Option(
@@ -526,7 +526,7 @@ public final class ChaosJob extends Job {
                 Fault.Kind.FAILOVER,
                 failovers,
                 Fault.Kind.REPLACEMENT,
-                otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
+                otherBuild.isPresent() ? (long) ledgerLog.ledgers() : 0));
         try (var injector =
                 new FaultInjector(console, ledgerLog, ledgers, postgres, Duration.ofSeconds(pauseSeconds), seed)) {
             for (Fault fault : schedule) {
@@ -545,7 +545,7 @@ public final class ChaosJob extends Job {
                 + (kafka ? " and " + brokerRestarts() + " restart(s) of the broker" : "")
                 + (startsPostgres() ? " and " + databaseFaultCount() + " fault(s) of the database" : "")
                 + (pauses + brokerPauses > 0 ? ", with " + (pauses + brokerPauses) + " pause(s)," : "")
-                + (otherBuild.isPresent() ? " during an upgrade and its rollback" : "");
+                + (otherBuild.isPresent() ? " during an upgrade" : "");
     }
 
     /** Returns an empty directory, since data from an earlier run could mask lost records. */

@@ -36,7 +36,7 @@ record Fault(Kind kind, long number, long count) {
         DATABASE,
         /** A kill after which the ledger stays down, so that the others take over its tasks. */
         FAILOVER,
-        /** The first half of these upgrade one ledger each, and the second half roll them back. */
+        /** Upgrades one ledger. */
         REPLACEMENT
     }
 }

@@ -127,12 +127,12 @@ final class FaultInjector implements AutoCloseable {
         report(what + " stopped for " + pauseLength.toSeconds() + " s");
     }
 
-    /** Alternates between a clean stop and a kill, so that every ledger meets both. */
+    /** Alternates between a clean stop and a kill. */
     private void replaceLedger(Fault fault) throws IOException, InterruptedException {
-        int number = (int) ((fault.number() - 1) % ledgerLog.ledgers());
+        int number = Math.toIntExact(fault.number() - 1);
         boolean kill = fault.number() % 2 == 0;
         awaitWork();
-        LedgerBuild build = ledgers.switchBuild(number, kill);
+        LedgerBuild build = ledgers.upgrade(number, kill);
         report("replacement " + fault.which() + ": ledger " + (number + 1) + " "
                 + (kill ? "killed with SIGKILL" : "shut down cleanly") + ", and started on " + build.name());
     }

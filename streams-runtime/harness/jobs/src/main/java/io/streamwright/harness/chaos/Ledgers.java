@@ -80,14 +80,14 @@ final class Ledgers implements AutoCloseable {
         return onOtherBuild.get(number) ? commands.other.orElseThrow() : commands.current;
     }
 
-    /** Ends a ledger, starts it with the same state on the build that it did not use, and returns that build. */
-    LedgerBuild switchBuild(int number, boolean kill) throws IOException, InterruptedException {
+    /** Ends a ledger, starts it with the same state on the current build, and returns that build. */
+    LedgerBuild upgrade(int number, boolean kill) throws IOException, InterruptedException {
         if (kill) {
             kill(number);
         } else {
             stop(number);
         }
-        onOtherBuild.flip(number);
+        onOtherBuild.clear(number);
         startMissing();
         return buildOf(number);
     }
