@@ -26,18 +26,10 @@ import org.apache.kafka.common.errors.SerializationException;
  * versions work together during a rolling upgrade.
  */
 public final class GroupFormat {
-    /**
-     * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
-     * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
-     * a member. Version 3 adds no fields. Version 4 adds the hosts of routed queries.
-     * Version 5 adds the moving tasks to assignments, and version 6 the readiness to subscriptions.
-     */
+    /** The format version written at the start of subscription and assignment data. */
     private static final short VERSION = 6;
 
-    private static final short WITH_FINGERPRINT = 2;
-
-    private static final short WITH_QUERY_HOSTS = 4;
-    private static final short WITH_MOVING_TASKS = 5;
+    private static final short OLDEST_VERSION = 5;
     private static final short WITH_READINESS = 6;
 
     private GroupFormat() {}
@@ -91,8 +83,8 @@ public final class GroupFormat {
                 positions.put(TaskId.parse(in.readUTF()), in.readLong());
             }
             String stop = in.readUTF();
-            String fingerprint = version >= WITH_FINGERPRINT ? in.readUTF() : "";
-            String queryHost = version >= WITH_QUERY_HOSTS ? in.readUTF() : "";
+            String fingerprint = in.readUTF();
+            String queryHost = in.readUTF();
             var instance = new Instance(process, workers, host, rack, tags, fingerprint, queryHost);
             Readiness readiness = version >= WITH_READINESS ? Readiness.valueOf(in.readUTF()) : Readiness.READY;
             return new MemberState(instance, generation, held, positions, stop, readiness);
@@ -134,23 +126,20 @@ public final class GroupFormat {
      * @throws SerializationException if it is malformed
      */
     public static Optional<MemberAssignment> readPart(byte[] bytes, String fingerprint) {
-        return read(bytes, (version, in) -> {
-            MemberAssignment part = readAssignment(version, in);
-            String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
-            if (version >= WITH_QUERY_HOSTS) {
-                part = part.with(new GroupTasks(
-                        readByHost(in), readByHost(in), version >= WITH_MOVING_TASKS ? readTasks(in) : Set.of()));
-            }
-            return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
+        return read(bytes, (_, in) -> {
+            MemberAssignment part = readAssignment(in);
+            String decidedFor = in.readUTF();
+            var group = new GroupTasks(readByHost(in), readByHost(in), readTasks(in));
+            return decidedFor.equals(fingerprint) ? Optional.of(part.with(group)) : Optional.empty();
         });
     }
 
     /** Deserializes an assignment, whichever topology it was computed for. */
     static MemberAssignment readAssignment(byte[] bytes) {
-        return read(bytes, GroupFormat::readAssignment);
+        return read(bytes, (_, in) -> readAssignment(in));
     }
 
-    private static MemberAssignment readAssignment(short version, DataInputStream in) throws IOException {
+    private static MemberAssignment readAssignment(DataInputStream in) throws IOException {
         return new MemberAssignment(
                 readTasks(in),
                 readTasks(in),
@@ -158,8 +147,8 @@ public final class GroupFormat {
                 readByHost(in),
                 Duration.ofMillis(in.readLong()),
                 in.readUTF(),
-                version >= WITH_FINGERPRINT ? readTopics(in) : Set.of(),
-                version >= WITH_FINGERPRINT ? in.readUTF() : "");
+                readTopics(in),
+                in.readUTF());
     }
 
     private static Set<String> readTopics(DataInputStream in) throws IOException {
@@ -215,8 +204,12 @@ public final class GroupFormat {
     private static <T> T read(byte[] bytes, Reading<T> fields) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             short version = in.readShort();
-            if (version < 1) {
-                throw new SerializationException("version " + version + " is not a Streamwright protocol version");
+            if (version < OLDEST_VERSION) {
+                throw new SerializationException(
+                        "a group member's metadata has version " + version
+                                + ", and this release reads versions from " + OLDEST_VERSION
+                                + " on. Stop the instances of older"
+                                + " releases or other applications with this application.id, and start when the group is empty");
             }
             return fields.from(version, in);
         } catch (IOException | IllegalArgumentException | io.streamwright.errors.TaskIdFormatException e) {

@@ -11,8 +11,7 @@ import java.util.UUID;
  * @param host {@code application.server} as {@code host:port}; empty if not set
  * @param rack {@code client.rack}; empty if not set
  * @param tags the {@code client.tag.} settings
- * @param fingerprint the hash of its topology, with which {@link TopologyAgreement} detects incompatible instances;
- *     empty if not reported
+ * @param fingerprint the hash of its topology, with which {@link TopologyAgreement} detects incompatible instances
  * @param queryHost the {@code host:port} at which it serves routed queries; empty if it serves none
  */
 public record Instance(

@@ -59,22 +59,18 @@ public final class TopologyAgreement {
 
     /**
      * Returns the ids of the members whose topology hash differs from the group's. The group's hash is that of the
-     * member with the latest generation, or the leader's in a tie. Members of older versions report no hash and are
-     * accepted.
+     * member with the latest generation, or the leader's in a tie.
      *
      * @param own the leader's topology hash
      */
     static Set<String> incompatible(Map<String, MemberState> members, String own) {
         String shared = members.values().stream()
-                .filter(state -> !markOf(state).isEmpty())
                 .max(Comparator.comparingInt(MemberState::generation)
                         .thenComparing(state -> markOf(state).equals(own))
                         .thenComparing(TopologyAgreement::markOf))
                 .map(TopologyAgreement::markOf)
-                .orElse("");
-        return Maps.filterValues(
-                        members,
-                        state -> !markOf(state).isEmpty() && !markOf(state).equals(shared))
+                .orElse(own);
+        return Maps.filterValues(members, state -> !markOf(state).equals(shared))
                 .keySet();
     }
 

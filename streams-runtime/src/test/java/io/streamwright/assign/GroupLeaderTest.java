@@ -278,13 +278,11 @@ final class GroupLeaderTest {
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of(
                 "running", running("mine", 7, Set.copyOf(TASKS)),
-                "earlier version", running("", 7, Set.of()),
                 "newcomer", running("other", -1, Set.of())));
 
         assertThat(parts.get("newcomer").refusal()).contains("Topology.describe()");
         assertThat(parts.get("newcomer").active()).isEmpty();
         assertThat(parts.get("running").refusal()).isEmpty();
-        assertThat(parts.get("earlier version").refusal()).isEmpty();
         assertThat(parts.get("running").active()).isNotEmpty();
     }
 
@@ -302,13 +300,13 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void firstVersion_isReadWithoutAFingerprint() {
-        MemberState state = state(Set.of(TASKS.get(3)));
-        byte[] written = GroupFormat.write(state);
-        byte[] first = Arrays.copyOf(written, written.length - Short.BYTES); // an empty fingerprint is only its length
-        first[1] = 1;
+    void versionIsTooOld_isRefusedWithAdvice() {
+        byte[] old = GroupFormat.write(state(Set.of(TASKS.get(3))));
+        old[1] = 4;
 
-        assertThat(GroupFormat.readState(first)).isEqualTo(state);
+        assertThatThrownBy(() -> GroupFormat.readState(old))
+                .isInstanceOf(SerializationException.class)
+                .hasMessageContainingAll("version 4", "start when the group is empty");
     }
 
     @Example
@@ -321,19 +319,8 @@ final class GroupLeaderTest {
     }
 
     @Example
-    void partOfTheFirstVersion_saysNothingOfTopics() {
-        MemberAssignment part =
-                new MemberAssignment(Set.of(), Set.of(), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "");
-        byte[] written = GroupFormat.write(part, "");
-        byte[] first = Arrays.copyOf(written, written.length - Integer.BYTES - 2 * Short.BYTES);
-        first[1] = 1;
-
-        assertThat(GroupFormat.readPart(first, "mine")).contains(part);
-    }
-
-    @Example
     void anotherLanguage_isRefused() {
-        assertThatThrownBy(() -> GroupFormat.readState(new byte[] {0, 1, 2}))
+        assertThatThrownBy(() -> GroupFormat.readState(new byte[] {0, 6, 2}))
                 .isInstanceOf(SerializationException.class)
                 .hasMessageContaining("application.id");
         assertThatThrownBy(() -> GroupFormat.readState(new byte[] {0, 0, 0, 0}))

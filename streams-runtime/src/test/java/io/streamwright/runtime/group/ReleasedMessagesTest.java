@@ -20,9 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Pins the messages that instances of releases d1334c59 (version 4) and c84da666 (version 5) exchange, which a rolling
- * upgrade needs in both directions. A later format must still read these bytes, and may write them only with a
- * higher version and appended fields.
+ * Pins the messages of release 1daf23ee (version 5), whose instances run beside those of this build during a rolling upgrade. A later format
+ * must still read these bytes, and may write them only with a higher version and appended fields.
  */
 final class ReleasedMessagesTest {
     @ParameterizedTest
@@ -46,14 +45,13 @@ final class ReleasedMessagesTest {
         var instance = new Instance(new UUID(1, 2), 3, "a:1", "rack", Map.of("zone", "z"), "hash", "a:2");
         var state = new MemberState(instance, 7, tasks(1), Map.of(new TaskId(0, 2), 9L), "stop", Readiness.READY);
         byte[] released = bytes(
-                "0004 00000000000000010000000000000002", // version, process
+                "0005 00000000000000010000000000000002", // version, process
                 "00000007 00000003 00000001 0003305f31", // generation, workers, tasks
                 "0003613a31 00047261636b 00000001 00047a6f6e65 00017a", // host, rack, tags
                 "00000001 0003305f32 0000000000000009", // positions
                 "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
 
         assertThat(GroupFormat.readState(released)).isEqualTo(state);
-        assertThat(GroupFormat.readState(inVersion(5, released, ""))).isEqualTo(state);
         assertThat(GroupFormat.write(state)).isEqualTo(inVersion(6, released, "00055245414459")); // READY
     }
 
@@ -68,23 +66,19 @@ final class ReleasedMessagesTest {
                 "stop",
                 Set.of("in"),
                 "no",
-                new GroupTasks(Map.of("a:2", tasks(5)), Map.of("b:2", tasks(6)), Set.of()));
+                new GroupTasks(Map.of("a:2", tasks(5)), Map.of("b:2", tasks(6)), tasks(7)));
         byte[] released = bytes(
-                "0004 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
+                "0005 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
                 "00000001 0003613a31 00000001 0003305f33", // active tasks by host
                 "00000001 0003623a31 00000001 0003305f34", // standby tasks by host
                 "0000000000000009 000473746f70", // next rebalance, stop
                 "00000001 0002696e 00026e6f 000468617368", // matching topics, refusal, topology hash
                 "00000001 0003613a32 00000001 0003305f35", // active tasks by query host
-                "00000001 0003623a32 00000001 0003305f36"); // standby tasks by query host
+                "00000001 0003623a32 00000001 0003305f36", // standby tasks by query host
+                "00000001 0003305f37"); // moving tasks
 
         assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
-        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion(6, released, "00000000")); // moving tasks
-
-        byte[] withMovingTask = inVersion(5, released, "00000001 0003305f37");
-        MemberAssignment moving = GroupFormat.readPart(withMovingTask, "hash").orElseThrow();
-        assertThat(moving.group().moving()).isEqualTo(tasks(7));
-        assertThat(GroupFormat.write(moving, "hash")).isEqualTo(inVersion(6, withMovingTask, ""));
+        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion(6, released, ""));
     }
 
     private static byte[] inVersion(int version, byte[] released, String appendedHex) {
