@@ -255,19 +255,19 @@ final class GroupCommitOnKafkaTest {
     }
 
     @Test
-    void start_abortsTheTransactionOfItsEarlierRelease_butNotThatOfAnApplicationWithALongerName() {
+    void start_abortsTheTransactionOfADepartedInstance_butNotThatOfAnApplicationWithALongerName() {
         try (var harness =
                 new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
             harness.createTopic("mall-in", 1);
-            var earlier = new TopicPartition("mall-out", 0);
-            harness.createTopic(earlier.topic(), 2);
+            var blocked = new TopicPartition("mall-out", 0);
+            harness.createTopic(blocked.topic(), 2);
             List<TransactionalWriter> writers = new ArrayList<>();
-            for (String id : List.of("mall-eu-0-committer-0", "mall-gone-committer-0", "mall-eu-1-committer-0")) {
+            for (String id : List.of("mall-gone-committer-0", "mall-eu-1-committer-0")) {
                 TransactionalWriter writer =
                         harness.log().openWriter(new WriterOptions(id, Duration.ofMinutes(15), AppHarness.LONG));
                 writer.begin();
                 writer.append(
-                        new TopicPartition(earlier.topic(), writers.size() / 2),
+                        new TopicPartition(blocked.topic(), writers.size()),
                         0,
                         null,
                         new byte[1],
@@ -276,7 +276,7 @@ final class GroupCommitOnKafkaTest {
                 writers.add(writer);
             }
             var builder = new StreamsBuilder();
-            builder.stream("mall-in").to(earlier.topic());
+            builder.stream("mall-in").to(blocked.topic());
 
             try (StreamsApp app = harness.app(
                     builder.build(), harness.settings("application.id", "mall", "group.instance.id", "eu-0"))) {
@@ -284,12 +284,12 @@ final class GroupCommitOnKafkaTest {
                 await().atMost(AppHarness.LONG)
                         .until(() -> harness.log()
                                         .topics()
-                                        .stableOffsets(Set.of(earlier))
-                                        .get(earlier)
-                                >= 2);
+                                        .stableOffsets(Set.of(blocked))
+                                        .get(blocked)
+                                >= 1);
             }
 
-            assertThat(writers.get(2).commit()).succeedsWithin(AppHarness.LONG);
+            assertThat(writers.getLast().commit()).succeedsWithin(AppHarness.LONG);
         }
     }
 

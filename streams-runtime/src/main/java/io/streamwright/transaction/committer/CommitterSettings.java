@@ -24,7 +24,7 @@ public record CommitterSettings(
         long bufferBytes,
         Path overflowDirectory,
         ErrorRules errors) {
-    /** Includes the spare ones. Other instances and later runs end the transactions of these, and so do earlier releases. */
+    /** Includes the spare ones. Other instances and later runs end the transactions of these. */
     static final int SHARED_IDS = 64;
 
     BufferBudget newBudget() {

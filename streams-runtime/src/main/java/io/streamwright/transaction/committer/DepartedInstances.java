@@ -6,9 +6,7 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +28,6 @@ final class DepartedInstances implements SteppedLoop {
     private final WriterOptions like;
     private final Set<String> unsettled = new HashSet<>();
 
-    /** The instances whose ids of an earlier release are yet to be looked for. */
-    private final Set<String> maybeOlder = new HashSet<>();
-
     /** The starts of the ids that are yet to be listed: at first all, and then those of each departed instance, which may have added some. */
     private final Set<String> unlisted = new HashSet<>(Set.of(""));
 
@@ -44,7 +39,6 @@ final class DepartedInstances implements SteppedLoop {
         this.shared = shared;
         this.self = self;
         this.like = shared.settings().writer(shared.settings().applicationId(), load);
-        maybeOlder.add(self);
     }
 
     /** Makes the next step look at the members, even in the same generation. Thread-safe. */
@@ -61,13 +55,6 @@ final class DepartedInstances implements SteppedLoop {
                 generation = current;
             }
             settle();
-            if (!maybeOlder.isEmpty()) {
-                List<String> older = maybeOlder.stream().flatMap(this::olderIds).toList();
-                maybeOlder.clear();
-                if (unsettled.addAll(older)) {
-                    settle();
-                }
-            }
             if (!unlisted.isEmpty()) {
                 unsettled.addAll(Sets.filter(
                         shared.support().abandonedIds(shared.settings().applicationId(), instances),
@@ -93,34 +80,14 @@ final class DepartedInstances implements SteppedLoop {
         }
     }
 
-    /**
-     * Earlier releases kept the hyphens of an instance's name. Such ids read as those of an application with a longer
-     * name, which may exist, so they are taken only while they are not in use.
-     */
-    private Stream<String> olderIds(String instance) {
-        int hyphen = instance.lastIndexOf('-');
-        if (hyphen < 0) {
-            return Stream.empty();
-        }
-        String longerName = shared.settings().applicationId() + "-" + instance.substring(0, hyphen);
-        return shared.support().abandonedIds(longerName, Set.of()).stream()
-                .filter(id -> id.startsWith(olderPrefix(instance)));
-    }
-
-    private String olderPrefix(String instance) {
-        return shared.settings().applicationId() + "-" + instance + "-committer-";
-    }
-
     private void compareMembers() {
         Set<String> present = members();
         for (String departed : Sets.difference(instances, present)) {
-            maybeOlder.add(departed);
             unlisted.add(shared.settings().sharedIdPrefix(departed));
             unsettled.addAll(shared.settings().sharedIds(departed));
         }
         for (String instance : present) { // one that has returned settles its ids itself
-            unsettled.removeIf(id -> id.startsWith(shared.settings().sharedIdPrefix(instance))
-                    || (!instance.equals(self) && id.startsWith(olderPrefix(instance))));
+            unsettled.removeIf(id -> id.startsWith(shared.settings().sharedIdPrefix(instance)));
         }
         instances = present;
     }
