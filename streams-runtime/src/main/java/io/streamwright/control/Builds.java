@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Tells a store from what it was before a {@link Fill}. A dead letter lists the stores that lack its update. One that was filled since
  * has begun with rows that include that update.
  *
- * <p>A list has commas between its items: each store's name, which earlier releases compare, and {@code name@fill} if it was filled.
+ * <p>A list has commas between its items: each store's name, and {@code name@fill} if it was filled.
  *
  * @param stores the recorded stores
  */

@@ -325,7 +325,7 @@ public sealed interface Entry {
         }
     }
 
-    /** Accompanies the beginning of the history. The start of an earlier release removes it, which shows that one has run. */
+    /** Accompanies the beginning of the history. A history without it may have dead letters of release 43e9629b, whose start removed it. */
     record Witness() implements Entry {
 
         @Override

@@ -112,8 +112,7 @@ public record Partitioning(
 
     /** Returns lines that each end with a line break. */
     String toLines() {
-        RowKind forEarlierReleases = kind.isTopic() ? RowKind.TABLE : kind.hasTimers() ? RowKind.TIMERS : kind;
-        return (isDeclared ? "role=" + kind + "\n" : "") + "rows=" + forEarlierReleases + "\nrows.owner=" + owner
+        return (isDeclared ? "role=" : "rows=") + kind + "\nrows.owner=" + owner
                 + "\nsized.by="
                 + Joiner.on(',')
                         .withKeyValueSeparator(':')

@@ -188,8 +188,8 @@ public final class DeadLetter {
     }
 
     /**
-     * Returns the id of its replay, which is stored. It includes the run, since offsets of internal topics start over. Earlier releases
-     * must arrive at the same id, so it has the dead letter's own timestamp.
+     * Returns the id of its replay, which is stored. It includes the run, since offsets of internal topics start over. It has the
+     * dead letter's own timestamp, as the stored ids do.
      */
     HashCode replayId() {
         return replayId(record.timestamp());

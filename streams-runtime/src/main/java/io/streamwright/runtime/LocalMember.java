@@ -182,7 +182,7 @@ final class LocalMember implements RebalanceParticipant.Member {
 
     /**
      * Returns {@code failover.timeout.ms} or its default. That is 0 if the user has chosen how long tasks wait for their
-     * instance, or if Kafka Streams and earlier releases would read the heartbeats as this topology's input.
+     * instance, or if Kafka Streams would read the heartbeats as this topology's input.
      */
     long failoverTimeoutMs() {
         Long configured = config.getLong(StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG);

@@ -91,7 +91,6 @@ final class EntryTest {
                 serdes.headers=true
                 serdes.accepted=f1
                 role=TABLE
-                rows=TABLE
                 rows.owner=KEY
                 sized.by=in:a b
                 keyed.by=in

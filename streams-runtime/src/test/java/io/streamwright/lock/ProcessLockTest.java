@@ -63,7 +63,7 @@ class ProcessLockTest {
         }
     }
 
-    /** Tries to lock the whole file, as earlier releases do. */
+    /** Tries to lock the whole file. */
     private static String inAnotherProcess(Path file) throws Exception {
         return inAnotherProcess(file, Long.MAX_VALUE);
     }

@@ -13,8 +13,8 @@ import java.util.Set;
 /**
  * Reads and writes what releases without an {@link OperatorGraph} know about a store's operator: digests in the store's description.
  *
- * <p>Release 049d7639 has all of them, and earlier ones only some. They are still written, so that an application can go back to
- * that release. They are also all that is left of an orphan's operator, which the graph no longer has.
+ * <p>Release 049d7639 has all of them, and earlier ones only some. They are still written, because they are all that is left of an operator
+ * that the graph lacks: that of an orphan, or any after two starts have mixed their pages.
  */
 final class EarlierReleases {
     private static final Note<String> KINDS = Note.ofText("operators");

@@ -52,7 +52,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Offs
 
     /**
      * Returns a form that has at most {@code maxLength} characters. It keeps the closings if all of them fit, then as many due times as
-     * fit, and packs the entries of the table into the rest. Earlier releases do not read those.
+     * fit, and packs the entries of the table into the rest.
      *
      * @param saved must have an entry that is not in the table; it becomes part of the result
      * @param dueTimes those of punctuations

@@ -9,7 +9,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides how long a task's offset metadata may be. Kafka Streams and earlier releases read only its uncompacted form, so
+ * Decides how long a task's offset metadata may be. Kafka Streams reads only its uncompacted form, so
  * a task uses all the room that the log has, if that form has a chance to fit.
  *
  * <p>Thread-safe. The log is asked once, in the background, when the first task that depends on time opens.

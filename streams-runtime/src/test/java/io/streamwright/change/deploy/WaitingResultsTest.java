@@ -42,6 +42,7 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
 import io.streamwright.testing.InMemorySink;
+import io.streamwright.topology.RowKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -164,8 +166,7 @@ final class WaitingResultsTest {
         String topic = DeploymentTopic.nameFor("app");
         harness.read(topic, new StringDeserializer()).stream()
                 .filter(store -> store.value() != null)
-                .forEach(
-                        store -> harness.write(topic, store.key(), store.value().replaceAll("role=.*\n", "")));
+                .forEach(store -> harness.write(topic, store.key(), withCoarseKind(store.value())));
         Savepoint earlier = Savepoints.of(harness.settings()).create(directory.resolve("earlier"));
         var rows = new SavedStore<>(place.holder, TEXT, new JsonSerde<>(Total.class));
 
@@ -185,6 +186,14 @@ final class WaitingResultsTest {
                 }
             }
         }
+    }
+
+    /** Earlier releases recorded the same kind for all topics, and the same for all stores with timers. */
+    private static String withCoarseKind(String description) {
+        return Pattern.compile("role=(\\w+)").matcher(description).replaceAll(role -> {
+            RowKind kind = RowKind.valueOf(role.group(1));
+            return "rows=" + (kind.isTopic() ? RowKind.TABLE : kind.hasTimers() ? RowKind.TIMERS : kind);
+        });
     }
 
     @ParameterizedTest

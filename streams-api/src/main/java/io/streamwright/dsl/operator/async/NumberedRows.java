@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class NumberedRows {
-    /** A {@link PendingRow} that the first release with calls can read, and to which it gives the same idempotency key. */
+    /** Read like a {@link #RECORD}, and no longer written. */
     static final byte PLAIN_RECORD = 0;
 
-    /** Any other {@link PendingRow} whose derivation is only a nonce and a path. */
+    /** A {@link PendingRow} whose derivation is only a nonce and a path. */
     static final byte RECORD = 1;
 
     /** A row of {@link PendingInputs}. */

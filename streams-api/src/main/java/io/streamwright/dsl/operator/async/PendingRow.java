@@ -73,9 +73,7 @@ record PendingRow(
         byte place = inputPlace();
         ByteArrayDataOutput out = ByteStreams.newDataOutput(160 + content.sizeBytes());
         boolean hasKeys = known.replay() != 0 || !known.keys().get().isEmpty();
-        boolean isPlain = known.isDirect() && place != INPUT_APART;
-        out.writeByte(
-                hasKeys ? NumberedRows.RECORD_WITH_KEYS : isPlain ? NumberedRows.PLAIN_RECORD : NumberedRows.RECORD);
+        out.writeByte(hasKeys ? NumberedRows.RECORD_WITH_KEYS : NumberedRows.RECORD);
         out.writeLong(sequence);
         out.writeInt(ordinal);
         out.writeLong(timestamp);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * number of its rows already done. No input changes the rows of that range, and nothing expires during a pause.
  *
  * <p>Progress is logged in the store whenever a window was due, which makes it independent of the offsets. It is also in
- * the offset metadata if there is room, because Kafka Streams and earlier releases read and advance only that copy. The
+ * the offset metadata if there is room, because Kafka Streams reads and advances only that copy. The
  * copy that is further ahead applies.
  *
  * <p>Confined to the task's thread.

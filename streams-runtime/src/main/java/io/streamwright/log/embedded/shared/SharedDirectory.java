@@ -44,7 +44,7 @@ public final class SharedDirectory implements AutoCloseable {
 
     /**
      * How long to wait for a process that has locked the log's directory, if the log never had a socket. Shorter than
-     * {@link #OWNER_TIMEOUT}, since it is probably an older version that will never listen.
+     * {@link #OWNER_TIMEOUT}, since it is unlikely to listen later.
      */
     private static final Duration FIRST_OWNER_TIMEOUT = Duration.ofSeconds(5);
 
