@@ -45,7 +45,6 @@ record MendCheck(ApplicationLog application, StreamsConfig settings, Set<String>
         } else if (!topic.hasWindows()) {
             check.ask(
                     OutputMend.OTHER_PRODUCERS,
-                    Set.of(),
                     "each key of " + output
                             + " that its table lacks gets a tombstone, also if another producer has written it. If only this application writes the topic");
         }

@@ -353,7 +353,6 @@ public final class DeadLetterQueue {
             throw new UnknownTopicOrPartitionException("some dead letters are from " + missing + ", which do not exist."
                     + " After a reset, start the application first. Otherwise select the others with --source-topic");
         }
-        check.warnings().forEach(warnings);
         leftOut.forEachEntry(
                 (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
         unread.forEachEntry(

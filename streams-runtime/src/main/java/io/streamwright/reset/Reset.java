@@ -124,7 +124,6 @@ final class Reset {
                     ImmutableListMultimap.of());
             check.conclude();
         }
-        check.warnings().forEach(warning -> notes.add("WARNING: " + warning));
         notes.addAll(repair.warnings());
         this.plan = new ResetPlan(
                 application.id(),

@@ -24,8 +24,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Finds what would make results wrong after a rescale, or harm other applications. It changes nothing. */
 record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, ApplicationLog target) {
-    /** Reports all findings at once, or returns the warnings. It needs only the offsets of the manifest, and none of its rows. */
-    List<String> run() {
+    /** Reports all findings at once. It needs only the offsets of the manifest, and none of its rows. */
+    void run() {
         var check = new Preflight(target, rescaling.accepted, SavepointException::new);
         for (SavedTopic input : presentInputs().keySet()) {
             check.need(input.name(), READ);
@@ -51,7 +51,6 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
             throw new SavepointException(
                     "application " + target.id() + " cannot be rescaled:\n  " + String.join("\n  ", problems));
         }
-        return check.warnings();
     }
 
     private void checkStore(String name, StateDescription store, Preflight check) {

@@ -79,7 +79,7 @@ public final class Rescaling {
         return with(copy -> copy.partitioners.put(topic, partitioner));
     }
 
-    /** Returns a copy that accepts what a refusal has said about a store, a topic or a consumer group. */
+    /** Returns a copy that accepts what a refusal has said, by the name that it gives for {@code --accept}. */
     public Rescaling accepting(String name) {
         return with(copy -> copy.accepted.add(name));
     }

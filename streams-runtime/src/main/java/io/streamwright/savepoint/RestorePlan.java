@@ -124,7 +124,6 @@ final class RestorePlan {
         shadow.verify(Iterables.concat(grownTopics.keySet(), Lists.transform(newInputs, SavedTopic::name)));
         checkComplete();
         check.conclude();
-        check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
         if (!(isSameLog && isOwnState()) && !shadow.isShadow()) { // a switch compares a shadow's dead letters
             new StrandedLetters(manifest, target, isSameLog).lineFor(settings).ifPresent(lines::add);
@@ -163,14 +162,12 @@ final class RestorePlan {
         return Sets.union(deletedTopics, writtenTopics().keySet());
     }
 
-    /** The ACLs of the user who saved it may have hidden a topic, of which an earlier release said nothing. */
+    /** The ACLs of the user who saved it may have hidden a topic. */
     private void checkComplete() {
         manifest.omissions().stream()
                 .filter(line -> line.startsWith(Manifest.DOUBT))
                 .forEach(doubt -> check.ask(
-                        Question.PARTIAL_SAVEPOINT.answer(),
-                        Set.of(Question.HIDDEN_TOPICS.answer()),
-                        doubt + ". If savepoint inspect shows all stores and inputs"));
+                        Question.PARTIAL_SAVEPOINT, doubt + ". If savepoint inspect shows all stores and inputs"));
         Maps.filterValues(
                         manifest.deployment(),
                         store -> store.hasOwnChangelog() && !store.isOrphaned() && !newNames.containsKey(store.topic()))

@@ -233,12 +233,7 @@ final class SavedInputs {
             String finding = loss.describe() + ". Prefer a newer savepoint, or a reset if the stores hold only tables";
             warnings.add("WARNING: " + finding);
             if (loss.isLikely() && !moved.contains(loss.topic())) { // choosing another start has answered it
-                inventory
-                        .check()
-                        .ask(
-                                Question.PARTIAL_INPUT.answerFor(loss.topic()),
-                                Set.of(),
-                                finding + ". To restore regardless");
+                inventory.check().askAbout(Question.PARTIAL_INPUT, loss.topic(), finding + ". To restore regardless");
             }
         }
         return warnings;

@@ -22,7 +22,6 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.loop.Causes;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,16 +219,16 @@ public final class Savepoints {
         try (var draft = new DraftDirectory(
                 savepoint.directory().toAbsolutePath().normalize().resolveSibling(target.id() + "-divided"))) {
             Manifest divided = new Redistribution(savepoint.directory(), check.get(), draft).run(progress);
-            List<String> warnings = new ArrayList<>(check.get().run()); // producers may have written meanwhile
+            check.get().run(); // producers may have written meanwhile
             List<String> lines = apply(
                     new Savepoint(draft.path(), divided),
                     options,
                     target,
                     command,
                     restore -> changes.make(restore, check.get()::run));
-            check.get().misplacedInput().forEach(problem -> warnings.add("a producer is running, and " + problem));
-            return Stream.concat(lines.stream(), warnings.stream().map(warning -> "WARNING: " + warning))
-                    .toList();
+            Stream<String> warnings = check.get().misplacedInput().stream()
+                    .map(problem -> "WARNING: a producer is running, and " + problem);
+            return Stream.concat(lines.stream(), warnings).toList();
         }
     }
 

@@ -38,7 +38,6 @@ record HeldCheck(Party original, Party shadow) {
         if (!differing.isEmpty()) {
             check.ask(
                     "other-windows",
-                    Set.of(),
                     "the versions differ in the stream joins before the outputs " + differing
                             + ", in which records wait for a partner" + RISK);
         }
@@ -62,14 +61,12 @@ record HeldCheck(Party original, Party shadow) {
         if (!unread.isEmpty()) {
             check.ask(
                     answer,
-                    Set.of(),
                     "the tasks that read " + unread
                             + " may hold records back, and their stores cannot be compared: they are custom stores or too large, or their instances run an earlier release"
                             + RISK);
         } else if (sum(theirs) != sum(own)) {
             check.ask(
                     answer,
-                    Set.of(),
                     "the tasks that read " + new TreeSet<>(Sets.union(differing(theirs, own), differing(own, theirs)))
                             + " may hold other records back on each side: they differ in their delayed or unmatched records, their final windows, a time to live, the ids in distinct, or the rows or outputs of a processor."
                             + " If the versions do not explain that, start the shadow from a new savepoint"

@@ -136,7 +136,6 @@ final class SkipCheck {
         if (lacking > 0 && (beginning.skipsInput() || topic.isEmpty())) {
             check.ask(
                     StateCheck.PARTIAL_STATE,
-                    Set.of(),
                     "the shadow may lack " + lacking + " records that " + original.id() + " has replayed from "
                             + topic.orElse("a dead letter topic that the settings do not name")
                             + " since the shadow's beginning. Start it from a new savepoint. If its results do not depend on them");
@@ -259,7 +258,7 @@ final class SkipCheck {
     }
 
     private void ask(String finding) {
-        check.ask("dead-letters", Set.of(), finding + ". If the results of those records may be missing or repeated");
+        check.ask("dead-letters", finding + ". If the results of those records may be missing or repeated");
     }
 
     /** One failure of a record, which has a dead letter for each branch. */

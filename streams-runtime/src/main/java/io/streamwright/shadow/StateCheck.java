@@ -111,7 +111,6 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                                 saved.historyId())) {
             check.ask(
                     PARTIAL_STATE,
-                    Set.of(),
                     original.id()
                             + " was reset or rescaled, or restored to before the shadow's savepoint, or its history lacks that savepoint."
                             + " So the shadow may lack records that it had skipped or passed over until then. Start it from a new savepoint. If its results do not depend on them");
@@ -139,7 +138,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
 
     private static void ask(Preflight check, Set<String> names, String before, String after) {
         if (!names.isEmpty()) {
-            check.ask(PARTIAL_STATE, Set.of(), before + names + after + ". If its results do not depend on them");
+            check.ask(PARTIAL_STATE, before + names + after + ". If its results do not depend on them");
         }
     }
 
@@ -211,7 +210,6 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
             if (!stores.isEmpty()) {
                 check.ask(
                         "present-values", // nothing avoids it, so its answer must cover no other question
-                        Set.of(),
                         "the stores " + stores + " depend on " + value.description()
                                 + ", which may have changed since the original read its input. A new savepoint lowers that risk, but does not remove this question. If compare shows no difference that matters");
             }

@@ -346,7 +346,7 @@ final class SwitchCheck {
     }
 
     private void ask(String answer, String finding) {
-        check.ask(answer, Set.of(), finding);
+        check.ask(answer, finding);
     }
 
     private Set<String> readCopies() {

@@ -59,7 +59,6 @@ record TableCheck(
         if (shadow.sparesOutput(output)) {
             check.ask(
                     "other-producers",
-                    Set.of(),
                     "deployment.accepted.changes protects the rows of other producers in output " + output
                             + ", which --correct would delete or replace. If it has none");
         }
@@ -75,7 +74,6 @@ record TableCheck(
                 .ifPresent(
                         cause -> check.ask(
                                 "partial-correction",
-                                Set.of(),
                                 "output " + output + " cannot be corrected in full: " + cause
                                         + ". If it is enough to correct the keys that were written since the shadow's first start"));
     }
@@ -142,7 +140,6 @@ record TableCheck(
                         || Stream.concat(before.stream(), after.stream()).anyMatch(TableOutput::isOutdated))) {
             check.ask(
                     UNCORRECTED,
-                    Set.of(),
                     "the topics that user code chooses for a table may keep outdated rows: its operators have changed, and --correct reaches only the topics that the shadow has written"
                             + RISK);
         }
@@ -334,6 +331,6 @@ record TableCheck(
 
     private void ask(String output, String cause) {
         outdated.accept(output);
-        check.ask(UNCORRECTED, Set.of(), "output " + output + " may keep outdated rows: " + cause + RISK);
+        check.ask(UNCORRECTED, "output " + output + " may keep outdated rows: " + cause + RISK);
     }
 }

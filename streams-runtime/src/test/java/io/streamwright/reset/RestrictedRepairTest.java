@@ -355,13 +355,13 @@ final class RestrictedRepairTest {
         pay(100);
         assertRefused(() -> run(reset()), "add repartition()");
 
-        run(reset().accepting("in"));
+        run(reset().accepting("misplaced:in"));
         operators = builder -> sum(builder.<String, String>stream("in").repartition());
         assertThat(pay(1_000)).containsOnly(1_111L);
     }
 
     @Test
-    void twoQuestionsAboutOneTopic_eachHasItsName_andTheBareNameWarns() throws InterruptedException {
+    void twoQuestionsAboutOneTopic_eachHasItsName_andTheBareNameAnswersNeither() throws InterruptedException {
         pay(1);
         write("in", 10);
         Savepoint saved = save();
@@ -376,20 +376,8 @@ final class RestrictedRepairTest {
         assertRefused(() -> tool().restore(saved, skipping.accepting("lose-unread:in")), "--accept skip:in");
         assertThat(tool().restore(saved, skipping.accepting("skip:in").accepting("lose-unread:in")))
                 .noneMatch(line -> line.contains("--accept"));
-        assertThat(tool().restore(saved, skipping.accepting("in")))
-                .filteredOn(line -> line.startsWith("WARNING: --accept in "))
-                .hasSize(2);
-    }
-
-    @Test
-    void bareNameAnswersARescaleOrReset_warningGivesTheFullName() throws InterruptedException {
-        pay(1);
-        write("in", 10);
-
-        assertThat(tool().rescale(TO_THREE.accepting("in"), directory))
-                .anyMatch(line -> line.matches("WARNING: .* --accept misplaced:in"));
-        assertThat(reset().accepting("in").plan().notes())
-                .anyMatch(line -> line.matches("WARNING: .* --accept misplaced:in"));
+        assertRefused(() -> tool().restore(saved, skipping.accepting("in")), "--accept skip:in");
+        assertRefused(() -> tool().restore(saved, skipping.accepting("in")), "--accept lose-unread:in");
     }
 
     @Test
@@ -464,7 +452,7 @@ final class RestrictedRepairTest {
         user.without(DeploymentTopic.nameFor("app")::equals);
 
         assertRefused(
-                () -> run(reset().accepting("hidden-topics").accepting(CHANGELOG)),
+                () -> run(reset().accepting("hidden-topics").accepting("own-topic:" + CHANGELOG)),
                 "lacks READ on topic app-streamwright-deployment");
     }
 

@@ -108,7 +108,7 @@ final class AddedPartitionsOnKafkaTest {
         ApplicationReset reset =
                 ApplicationReset.of(settings("only", "200")).reading(Set.of(in), StartingPoint.earliest());
         assertThatThrownBy(reset::run).hasMessageContainingAll("add repartition()", "--accept misplaced:" + in);
-        reset.accepting(in).run();
+        reset.accepting("misplaced:" + in).run();
         StreamsBuilder repaired = new StreamsBuilder();
         repaired.<String, String>stream(in)
                 .repartition(Repartitioned.numberOfPartitions(1))

@@ -446,7 +446,7 @@ final class RescaleTest {
         assertThatThrownBy(() -> rescale(Rescaling.to(3))).hasMessageContaining("cannot lose any");
         assertThatThrownBy(() -> rescale(TO_SIX.byKey("txets"))).hasMessageContaining("Choose among [texts]");
         harness.runToEnd(texts);
-        assertThat(Savepoints.of(harness.settings()).planRescale(TO_SIX.accepting("audit"), directory))
+        assertThat(Savepoints.of(harness.settings()).planRescale(TO_SIX.accepting("other-reader:audit"), directory))
                 .contains("grow topic in from 4 to 6 partitions");
 
         assertThat(harness.log().topics().partitionCounts(Set.of("in"))).containsValue(4);

@@ -410,7 +410,7 @@ final class ShadowTest {
         restore(save(), SHADOW);
         runShadow(concatenating());
         assertThatThrownBy(() -> Savepoints.of(harness.settings(SHADOW))
-                        .rescale(Rescaling.to(12).accepting("app"), directory.resolve("again")))
+                        .rescale(Rescaling.to(12).accepting("other-reader:app"), directory.resolve("again")))
                 .hasMessageContaining("a shadow must not create or grow topic in");
     }
 

@@ -150,9 +150,10 @@ final class StateCommandsTest {
     @Test
     @Tag("slow")
     void intermediateTopicIsNamed_restoreAndResetSkipIt() {
-        assertThat(succeed("savepoint restore ./a --overwrite --intermediate-topics in --accept in --dry-run SHOP"))
+        assertThat(succeed(
+                        "savepoint restore ./a --overwrite --intermediate-topics in --accept skip:in --dry-run SHOP"))
                 .contains("skip the records of intermediate topic in");
-        assertThat(succeed("reset --to-earliest --intermediate-topics in --accept in --dry-run SHOP"))
+        assertThat(succeed("reset --to-earliest --intermediate-topics in --accept skip:in --dry-run SHOP"))
                 .containsPattern("read in-\\d from offset [1-9]");
     }
 

@@ -182,8 +182,7 @@ public final class History {
         doubtAbout(headers, topic)
                 .ifPresent(
                         doubt -> check.ask(
-                                Question.LOST_HISTORY.answer(),
-                                hasGap || isOrdered(headers) ? Set.of() : Set.of("unknown-history"),
+                                Question.LOST_HISTORY,
                                 doubt
                                         + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
     }

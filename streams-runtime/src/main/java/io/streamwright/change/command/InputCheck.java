@@ -100,9 +100,9 @@ public final class InputCheck {
         if ((isWritten || mayBeWritten)
                 && hasRecords(from)
                 && (isWritten || recorded.inputs().isEmpty() || mayHaveTransactions(from))) {
-            check.ask(
-                    Question.REREAD.answerFor(input),
-                    Set.of(),
+            check.askAbout(
+                    Question.REREAD,
+                    input,
                     "the application reads topic " + input
                             + (isWritten ? " and also writes it" : " and may also write it")
                             + ", and records that it writes again would count twice. Only if nothing else writes to the topic, skip them with --intermediate-topics "
@@ -168,9 +168,9 @@ public final class InputCheck {
         }
         Maps.filterValues(stores, store -> store.topic().equals(topic))
                 .keySet()
-                .forEach(store -> check.ask(
-                        Question.LATER_ROWS.answerFor(topic),
-                        Set.of(store),
+                .forEach(store -> check.askAbout(
+                        Question.LATER_ROWS,
+                        topic,
                         "store " + store + " is restored from topic " + topic
                                 + ", so it would get the skipped records. If it may have those later rows"));
         return application.log().topics().endOffsets(application.partitionsOf(Set.of(topic)));

@@ -52,7 +52,6 @@ public final class Preflight {
     private final Set<Acl> missing = new LinkedHashSet<>();
     private final Set<Acl> unknown = new LinkedHashSet<>();
     private final Set<String> findings = new LinkedHashSet<>();
-    private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> answered = new LinkedHashSet<>();
     private final Map<String, Presence> presences = new HashMap<>();
 
@@ -218,37 +217,27 @@ public final class Preflight {
 
     /** Refuses, unless the user has answered. The finding ends with the condition under which that is safe. */
     public void ask(Question question, String finding) {
-        ask(question.answer(), Set.of(), finding);
+        ask(question.answer(), finding);
     }
 
-    /** Asks a question to which earlier releases took other names as the answer. Those work with a warning. */
-    public void ask(String answer, Set<String> formerAnswers, String finding) {
+    /** Asks a question of a single command, by its name for {@code --accept}. */
+    public void ask(String answer, String finding) {
         String question = finding + ", use --accept " + answer;
         if (accepted.contains(answer)) {
             answered.add("accepted: " + question);
         } else {
-            formerAnswers.stream()
-                    .filter(accepted::contains)
-                    .findAny()
-                    .ifPresentOrElse(
-                            former -> warnings.add("--accept " + former
-                                    + " can answer several questions, and was taken to answer this one: " + question),
-                            () -> refuse(question));
+            refuse(question);
         }
     }
 
-    /** Asks about a topic, store or group, whose bare name was the answer in earlier releases. */
+    /** Asks about a topic, store or group. */
     public void askAbout(Question question, String subject, String finding) {
-        ask(question.answerFor(subject), Set.of(subject), finding);
+        ask(question.answerFor(subject), finding);
     }
 
     /** Returns the questions that the user's answers have covered. They need not be those that an earlier run has shown. */
     public List<String> answered() {
         return List.copyOf(answered);
-    }
-
-    public List<String> warnings() {
-        return List.copyOf(warnings);
     }
 
     public Set<Acl> missingAcls() {

@@ -100,15 +100,13 @@ public final class Repair {
             case HIDDEN -> obstacles.add("the ACLs hide topic " + ledger + ", if it exists. Grant READ on it");
             case ABSENT -> {}
         }
-        Set<String> formerAnswers = obstacles.isEmpty() ? Set.of(topic, ledger) : Set.of();
         switch (check.presenceOf(topic)) {
             case PRESENT -> check.need(topic, READ, WRITE);
             case ABSENT -> planCreation().ifPresent(obstacles::add);
             case HIDDEN -> {}
         }
         obstacles.forEach(obstacle -> check.ask(
-                Question.HIDDEN_TOPICS.answer(),
-                formerAnswers,
+                Question.HIDDEN_TOPICS,
                 obstacle + ". If this user sees all of its topics, and the application needs no others"));
         return check.presenceOf(topic) == Presence.PRESENT || missingTopic.isPresent();
     }

@@ -139,7 +139,7 @@ final class ForwardedEditsTest {
         assertThat(run(totals(table))).isEmpty();
 
         Savepoints.of(harness.settings("application.id", "copy"))
-                .restore(edited, OVERWRITING.rescaled(Rescaling.to(3).accepting("app")));
+                .restore(edited, OVERWRITING.rescaled(Rescaling.to(3).accepting("other-reader:app")));
         assertThat(run(totals(table), "application.id", "copy")).containsExactlyInAnyOrder("ann=900", "bob=null");
         assertThat(total()).isEqualTo("903");
     }

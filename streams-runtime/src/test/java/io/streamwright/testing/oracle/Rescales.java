@@ -3,6 +3,7 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.streamwright.change.command.Question;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Rescaling;
@@ -88,7 +89,9 @@ final class Rescales {
         Collection<StoreNode> stores = app.blueprint().stores().values();
         Rescaling rescaling = Rescaling.to(count).onlyTopics(growing(sizedIn(code)));
         for (StoreNode store : stores) {
-            rescaling = store.sourceAsChangelog().isPresent() ? rescaling.accepting(store.name()) : rescaling;
+            rescaling = store.sourceAsChangelog().isPresent()
+                    ? rescaling.accepting(Question.NO_CHANGELOG.answerFor(store.name()))
+                    : rescaling;
             // The results of these timers are repartitioned before any operator needs their keys.
             rescaling = store.name().startsWith("timers-") ? rescaling.inPlace(store.name()) : rescaling;
         }
