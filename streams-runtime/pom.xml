@@ -121,7 +121,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The reader of released API lists and archives and the switch for long runs, which other modules' tests use too. -->
+            <!-- The reader of released archives and the switch for long runs, which other modules' tests use too. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
