@@ -35,16 +35,6 @@ public record BufferStoreSpec<K, V>(
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
     }
 
-    /** Creates the specification of a buffer that spills to disk. */
-    public BufferStoreSpec(
-            String name,
-            @Nullable Serde<K> keySerde,
-            @Nullable Serde<V> valueSerde,
-            boolean loggingEnabled,
-            Map<String, String> logConfig) {
-        this(name, keySerde, valueSerde, loggingEnabled, logConfig, false);
-    }
-
     /** Returns a store builder for this specification. */
     public SpecifiedStoreBuilder<StateStore> builder() {
         return new StoreSpecBuilder<BufferStoreSpec<K, V>, StateStore>(

@@ -71,13 +71,6 @@ public record KeyValueStoreSpec<K, V>(
         return location().isPresent() ? Optional.empty() : Optional.of(supplier);
     }
 
-    /** Returns a copy with the given serdes. */
-    public <K2, V2> KeyValueStoreSpec<K2, V2> withSerdes(
-            @Nullable Serde<K2> newKeySerde, @Nullable Serde<V2> newValueSerde) {
-        return new KeyValueStoreSpec<>(
-                name, supplier, newKeySerde, newValueSerde, format, loggingEnabled, logConfig, cachingEnabled);
-    }
-
     @Override
     public KeyValueStoreSpec<K, V> withChangelog(Map<String, String> config) {
         return new KeyValueStoreSpec<>(name, supplier, keySerde, valueSerde, format, true, config, cachingEnabled);

@@ -289,13 +289,6 @@ public interface LogTopics {
                 .orElse(true);
     }
 
-    /** Returns false if this client's ACLs are known to forbid deleting records of an existing topic. */
-    default boolean mayDeleteRecords(String topic) {
-        return authorizedOperations(ResourceType.TOPIC, topic)
-                .map(allowed -> allowed.contains(AclOperation.DELETE))
-                .orElse(true);
-    }
-
     /**
      * Checks a transactional id without fencing its producer. A normal return does not prove that the id may be used.
      *

@@ -30,16 +30,6 @@ public record ResetPlan(
         Optional<Path> state,
         Map<TopicPartition, Long> keptOffsets,
         List<String> notes) {
-    /** Creates a plan whose {@code keptOffsets} and {@code notes} are empty. */
-    public ResetPlan(
-            String applicationId,
-            Map<TopicPartition, Long> offsets,
-            SortedSet<String> deletedTopics,
-            SortedSet<String> emptiedTopics,
-            Optional<Path> state) {
-        this(applicationId, offsets, deletedTopics, emptiedTopics, state, Map.of(), List.of());
-    }
-
     public ResetPlan {
         offsets = Map.copyOf(offsets);
         keptOffsets = Map.copyOf(keptOffsets);

@@ -144,7 +144,7 @@ final class SnapshotsTest {
                         (store, key, time) -> store.put(key, "v", time)),
                 new Kind<TimeOrderedBuffer<String, String>>(
                         "suppression",
-                        new BufferStoreSpec<>(STORE, TEXT, TEXT, true, Map.of()).builder(),
+                        new BufferStoreSpec<>(STORE, TEXT, TEXT, true, Map.of(), false).builder(),
                         (store, key, time) -> {
                             store.advance(time);
                             store.put(

@@ -81,7 +81,7 @@ final class SpilledWritesTest {
                 case VERSIONS ->
                     Stores.versionedKeyValueStoreBuilder(
                             Stores.persistentVersionedKeyValueStore(STORE, RETENTION), TEXT, TEXT);
-                case SUPPRESSED -> new BufferStoreSpec<>(STORE, TEXT, TEXT, true, Map.of()).builder();
+                case SUPPRESSED -> new BufferStoreSpec<>(STORE, TEXT, TEXT, true, Map.of(), false).builder();
             };
         }
 

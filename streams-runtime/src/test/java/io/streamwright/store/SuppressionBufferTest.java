@@ -53,7 +53,7 @@ final class SuppressionBufferTest {
     }
 
     private TaskSetup setup(String instance, boolean logged) {
-        var builder = new BufferStoreSpec<>(STORE, Serdes.String(), Serdes.String(), logged, Map.of()).builder();
+        var builder = new BufferStoreSpec<>(STORE, Serdes.String(), Serdes.String(), logged, Map.of(), false).builder();
         TaskSetup setup = new TaskSetup(directory.resolve(instance));
         return logged ? setup.logged(builder) : setup.with(new TaskStore(builder, Optional.empty(), false));
     }
