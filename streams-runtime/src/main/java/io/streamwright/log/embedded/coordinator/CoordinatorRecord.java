@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.coordinator;
 
-import org.jspecify.annotations.Nullable;
 
 /**
  * A change to the coordinator's state.
@@ -18,18 +17,11 @@ public sealed interface CoordinatorRecord {
         return false;
     }
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
-
     /** A transactional id was created or updated. */
     record IdUpdated(TransactionMetadata metadata) implements CoordinatorRecord {
         @Override
         public String key() {
             return "id/" + metadata.transactionalId();
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.idUpdated(this);
         }
     }
 
@@ -44,11 +36,6 @@ public sealed interface CoordinatorRecord {
         public boolean isTombstone() {
             return true;
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.idExpired(this);
-        }
     }
 
     /** The producer ids below {@code nextProducerId} have been assigned. */
@@ -56,11 +43,6 @@ public sealed interface CoordinatorRecord {
         @Override
         public String key() {
             return "producer-ids";
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.producerIdsAssigned(this);
         }
     }
 
@@ -70,21 +52,5 @@ public sealed interface CoordinatorRecord {
         public String key() {
             return "coordinator-epoch";
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.coordinatorStarted(this);
-        }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R idUpdated(IdUpdated record);
-
-        R idExpired(IdExpired record);
-
-        R producerIdsAssigned(ProducerIdsAssigned record);
-
-        R coordinatorStarted(CoordinatorStarted record);
     }
 }

@@ -32,36 +32,16 @@ public final class CoordinatorRecordCodec {
     private CoordinatorRecordCodec() {}
 
     public static byte[] encode(CoordinatorRecord record) {
-        return record.match(new CoordinatorRecord.Cases<byte[]>() {
-            @Override
-            public byte[] idUpdated(IdUpdated updated) {
-                return encodeMetadata(updated.metadata());
-            }
-
-            @Override
-            public byte[] idExpired(IdExpired expired) {
-                return new FieldWriter(VERSION, ID_EXPIRED)
-                        .writeString(expired.transactionalId())
-                        .toBytes();
-            }
-
-            @Override
-            public byte[] producerIdsAssigned(ProducerIdsAssigned assigned) {
-                return new FieldWriter(VERSION, PRODUCER_IDS_ASSIGNED)
-                        .writeLong(assigned.nextProducerId())
-                        .toBytes();
-            }
-
-            @Override
-            public byte[] coordinatorStarted(CoordinatorStarted started) {
-                return new FieldWriter(VERSION, COORDINATOR_STARTED)
-                        .writeInt(started.coordinatorEpoch())
-                        .toBytes();
-            }
-        });
+        FieldWriter out = switch (record) {
+            case IdUpdated(TransactionMetadata metadata) -> encodeMetadata(metadata);
+            case IdExpired(String id) -> new FieldWriter(VERSION, ID_EXPIRED).writeString(id);
+            case ProducerIdsAssigned(long nextId) -> new FieldWriter(VERSION, PRODUCER_IDS_ASSIGNED).writeLong(nextId);
+            case CoordinatorStarted(int epoch) -> new FieldWriter(VERSION, COORDINATOR_STARTED).writeInt(epoch);
+        };
+        return out.toBytes();
     }
 
-    private static byte[] encodeMetadata(TransactionMetadata metadata) {
+    private static FieldWriter encodeMetadata(TransactionMetadata metadata) {
         FieldWriter out = new FieldWriter(VERSION, ID_UPDATED)
                 .writeString(metadata.transactionalId())
                 .writeLong(metadata.producer().producerId())
@@ -75,7 +55,7 @@ public final class CoordinatorRecordCodec {
         if (ended != null) {
             out.writeLong(ended.dataEpoch()).writeEnum(ended.end()).writeEnum(ended.cause());
         }
-        return out.writeLong(metadata.sinceMs()).toBytes();
+        return out.writeLong(metadata.sinceMs());
     }
 
     private static void encodeParticipants(FieldWriter out, Participants participants) {

@@ -36,33 +36,18 @@ final class CoordinatorState {
     private int coordinatorEpoch;
 
     void apply(CoordinatorRecord record) {
-        record.match(new CoordinatorRecord.Cases<@Nullable Void>() {
-            @Override
-            public @Nullable Void idUpdated(IdUpdated updated) {
-                applyUpdate(updated.metadata());
-                return null;
+        switch (record) {
+            case IdUpdated(TransactionMetadata metadata) -> applyUpdate(metadata);
+            case IdExpired(String id) -> applyExpiry(id);
+            case ProducerIdsAssigned(long nextId) -> {
+                check(nextId > nextProducerId, "nextProducerId=" + nextProducerId, record);
+                nextProducerId = nextId;
             }
-
-            @Override
-            public @Nullable Void idExpired(IdExpired expired) {
-                applyExpiry(expired.transactionalId());
-                return null;
+            case CoordinatorStarted(int epoch) -> {
+                check(epoch > coordinatorEpoch, "coordinatorEpoch=" + coordinatorEpoch, record);
+                coordinatorEpoch = epoch;
             }
-
-            @Override
-            public @Nullable Void producerIdsAssigned(ProducerIdsAssigned assigned) {
-                check(assigned.nextProducerId() > nextProducerId, "nextProducerId=" + nextProducerId, assigned);
-                nextProducerId = assigned.nextProducerId();
-                return null;
-            }
-
-            @Override
-            public @Nullable Void coordinatorStarted(CoordinatorStarted started) {
-                check(started.coordinatorEpoch() > coordinatorEpoch, "coordinatorEpoch=" + coordinatorEpoch, started);
-                coordinatorEpoch = started.coordinatorEpoch();
-                return null;
-            }
-        });
+        }
     }
 
     private void applyUpdate(TransactionMetadata next) {
