@@ -61,20 +61,12 @@ public final class CoordinatorRecordCodec {
     private static void encodeParticipants(FieldWriter out, Participants participants) {
         out.writeInt(participants.all().size());
         for (Participant participant : participants.all()) {
-            participant.match(new ParticipantEncoder(out));
+            switch (participant) {
+                case PartitionId(int topicId, int partition) ->
+                    out.writeByte(PARTITION).writeInt(topicId).writeInt(partition);
+                case GroupId(String name) -> out.writeByte(GROUP).writeString(name);
+            }
             out.writeBoolean(participants.unacknowledged().contains(participant));
-        }
-    }
-
-    private record ParticipantEncoder(FieldWriter out) implements Participant.Cases<FieldWriter> {
-        @Override
-        public FieldWriter partition(PartitionId partition) {
-            return out.writeByte(PARTITION).writeInt(partition.topicId()).writeInt(partition.partition());
-        }
-
-        @Override
-        public FieldWriter group(GroupId group) {
-            return out.writeByte(GROUP).writeString(group.name());
         }
     }
 

@@ -118,19 +118,16 @@ public record ProtocolExecutor(
     }
 
     private MarkerOutcome applyMarker(Participant participant, EndMarker marker) {
-        MarkerOutcome outcome = participant.match(new Participant.Cases<MarkerOutcome>() {
-            @Override
-            public MarkerOutcome partition(PartitionId id) {
+        MarkerOutcome outcome = switch (participant) {
+            case PartitionId id -> {
                 HostedPartition partition = state.partition(id);
-                return change(partition, partition.state().decideMarker(marker, nowMs), null);
+                yield change(partition, partition.state().decideMarker(marker, nowMs), null);
             }
-
-            @Override
-            public MarkerOutcome group(GroupId id) {
-                GroupState group = state.group(id.name());
-                return change(group, group.decideMarker(marker, nowMs));
+            case GroupId(String name) -> {
+                GroupState group = state.group(name);
+                yield change(group, group.decideMarker(marker, nowMs));
             }
-        });
+        };
         if (!outcome.isAcknowledgement()) {
             throw new IllegalStateException(
                     participant + " refused " + marker + " of the current coordinator: " + outcome);

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.protocol;
 
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a partition permanently.
@@ -12,10 +11,5 @@ public record PartitionId(int topicId, int partition) implements Participant {
         if (topicId < 0 || partition < 0) {
             throw new IllegalArgumentException("negative partition: topicId=" + topicId + " partition=" + partition);
         }
-    }
-
-    @Override
-    public <R extends @Nullable Object> R match(Cases<R> cases) {
-        return cases.partition(this);
     }
 }

@@ -89,25 +89,21 @@ final class Participation {
     }
 
     Marked mark(EndMarker marker, Participant participant) {
-        return participant.match(new Participant.Cases<Marked>() {
-            @Override
-            public Marked partition(PartitionId id) {
-                PartitionState state = Participation.this.partition(id);
+        return switch (participant) {
+            case PartitionId id -> {
+                PartitionState state = partition(id);
                 Decision<PartitionRecord, MarkerOutcome> decision =
                         world.protocol().mark(state, marker, nowMs());
                 if (!leader.isFenced()) { // otherwise its state may lack earlier markers
                     world.checks().markerDecided(marker, state, decision);
                 }
-                return new Marked(apply(id, decision, List.of()), decision.outcome());
+                yield new Marked(apply(id, decision, List.of()), decision.outcome());
             }
-
-            @Override
-            public Marked group(GroupId id) {
-                Decision<GroupRecord, MarkerOutcome> decision =
-                        Participation.this.group(id).decideMarker(marker, nowMs());
-                return new Marked(apply(id, decision), decision.outcome());
+            case GroupId id -> {
+                Decision<GroupRecord, MarkerOutcome> decision = group(id).decideMarker(marker, nowMs());
+                yield new Marked(apply(id, decision), decision.outcome());
             }
-        });
+        };
     }
 
     // ---- data
