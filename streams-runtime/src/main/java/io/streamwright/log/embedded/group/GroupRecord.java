@@ -23,8 +23,6 @@ public sealed interface GroupRecord {
         return false;
     }
 
-    <R extends @Nullable Object> R match(Cases<R> cases);
-
     /**
      * A member joined, starting a new generation, or left.
      *
@@ -35,11 +33,6 @@ public sealed interface GroupRecord {
         @Override
         public String key() {
             return "member/" + groupId;
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.membershipChanged(this);
         }
     }
 
@@ -52,11 +45,6 @@ public sealed interface GroupRecord {
         public String key() {
             return "coordinator/" + groupId;
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.coordinatorSeen(this);
-        }
     }
 
     /** An offset was committed. */
@@ -64,11 +52,6 @@ public sealed interface GroupRecord {
         @Override
         public String key() {
             return "offset/" + groupId + "/" + partition.topic() + "/" + partition.partition();
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.offsetCommitted(this);
         }
     }
 
@@ -83,11 +66,6 @@ public sealed interface GroupRecord {
         public boolean isTombstone() {
             return true;
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.offsetRemoved(this);
-        }
     }
 
     /** A producer added offsets to its transaction, or the transaction ended. */
@@ -95,11 +73,6 @@ public sealed interface GroupRecord {
         @Override
         public String key() {
             return "producer/" + groupId + "/" + producer.producerId();
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.producerUpdated(this);
         }
     }
 
@@ -114,11 +87,6 @@ public sealed interface GroupRecord {
         public String key() {
             return "producer/" + groupId + "/" + producerId;
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.producerIdle(this);
-        }
     }
 
     /** An idle producer's state expired. */
@@ -131,11 +99,6 @@ public sealed interface GroupRecord {
         @Override
         public boolean isTombstone() {
             return true;
-        }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.producerExpired(this);
         }
     }
 
@@ -169,22 +132,5 @@ public sealed interface GroupRecord {
                         "pending offsets without a transaction: producerId=" + producerId + " epoch=" + epoch);
             }
         }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R membershipChanged(MembershipChanged record);
-
-        R coordinatorSeen(CoordinatorSeen record);
-
-        R offsetCommitted(OffsetCommitted record);
-
-        R offsetRemoved(OffsetRemoved record);
-
-        R producerUpdated(ProducerUpdated record);
-
-        R producerIdle(ProducerIdle record);
-
-        R producerExpired(ProducerExpired record);
     }
 }

@@ -33,89 +33,53 @@ public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 
     public static byte[] encode(GroupRecord record) {
-        return record.match(new Encoder());
+        FieldWriter out = switch (record) {
+            case MembershipChanged(var _, int generation, String memberId) ->
+                begin(MEMBERSHIP_CHANGED, record).writeInt(generation).writeString(memberId == null ? "" : memberId);
+            case CoordinatorSeen(var _, int epoch) ->
+                begin(COORDINATOR_SEEN, record).writeInt(epoch);
+            case OffsetCommitted(var _, TopicPartition partition, WrittenOffset offset) ->
+                writeOffset(writePartition(begin(OFFSET_COMMITTED, record), partition), offset);
+            case OffsetRemoved(var _, TopicPartition partition) ->
+                writePartition(begin(OFFSET_REMOVED, record), partition);
+            case ProducerUpdated(var _, GroupProducer producer) ->
+                writeProducer(begin(PRODUCER_UPDATED, record), producer);
+            case ProducerIdle(var _, long producerId, long epoch, long sinceMs) ->
+                begin(PRODUCER_IDLE, record)
+                        .writeLong(producerId)
+                        .writeLong(epoch)
+                        .writeLong(sinceMs);
+            case ProducerExpired(var _, long producerId) ->
+                begin(PRODUCER_EXPIRED, record).writeLong(producerId);
+        };
+        return out.toBytes();
     }
 
-    private static final class Encoder implements GroupRecord.Cases<byte[]> {
-        @Override
-        public byte[] membershipChanged(MembershipChanged changed) {
-            String memberId = changed.memberId();
-            return begin(MEMBERSHIP_CHANGED, changed)
-                    .writeInt(changed.generation())
-                    .writeString(memberId == null ? "" : memberId)
-                    .toBytes();
-        }
+    private static FieldWriter begin(int kind, GroupRecord record) {
+        return new FieldWriter(VERSION, kind).writeString(record.groupId());
+    }
 
-        @Override
-        public byte[] coordinatorSeen(CoordinatorSeen seen) {
-            return begin(COORDINATOR_SEEN, seen)
-                    .writeInt(seen.coordinatorEpoch())
-                    .toBytes();
-        }
+    private static FieldWriter writeProducer(FieldWriter out, GroupProducer producer) {
+        out.writeLong(producer.producerId())
+                .writeLong(producer.epoch())
+                .writeBoolean(producer.isOpen())
+                .writeInt(producer.nextSequence())
+                .writeLong(producer.lastWriteMs())
+                .writeInt(producer.pending().size());
+        producer.pending().forEach((partition, offset) -> writeOffset(writePartition(out, partition), offset));
+        return out;
+    }
 
-        @Override
-        public byte[] offsetCommitted(OffsetCommitted committed) {
-            FieldWriter out = begin(OFFSET_COMMITTED, committed);
-            writePartition(out, committed.partition());
-            writeOffset(out, committed.committed());
-            return out.toBytes();
-        }
+    private static FieldWriter writePartition(FieldWriter out, TopicPartition partition) {
+        return out.writeString(partition.topic()).writeInt(partition.partition());
+    }
 
-        @Override
-        public byte[] offsetRemoved(OffsetRemoved removed) {
-            FieldWriter out = begin(OFFSET_REMOVED, removed);
-            writePartition(out, removed.partition());
-            return out.toBytes();
-        }
-
-        @Override
-        public byte[] producerUpdated(ProducerUpdated updated) {
-            GroupProducer producer = updated.producer();
-            FieldWriter out = begin(PRODUCER_UPDATED, updated)
-                    .writeLong(producer.producerId())
-                    .writeLong(producer.epoch())
-                    .writeBoolean(producer.isOpen())
-                    .writeInt(producer.nextSequence())
-                    .writeLong(producer.lastWriteMs())
-                    .writeInt(producer.pending().size());
-            producer.pending().forEach((partition, offset) -> {
-                writePartition(out, partition);
-                writeOffset(out, offset);
-            });
-            return out.toBytes();
-        }
-
-        @Override
-        public byte[] producerIdle(ProducerIdle idle) {
-            return begin(PRODUCER_IDLE, idle)
-                    .writeLong(idle.producerId())
-                    .writeLong(idle.epoch())
-                    .writeLong(idle.sinceMs())
-                    .toBytes();
-        }
-
-        @Override
-        public byte[] producerExpired(ProducerExpired expired) {
-            return begin(PRODUCER_EXPIRED, expired)
-                    .writeLong(expired.producerId())
-                    .toBytes();
-        }
-
-        private static FieldWriter begin(int kind, GroupRecord record) {
-            return new FieldWriter(VERSION, kind).writeString(record.groupId());
-        }
-
-        private static void writePartition(FieldWriter out, TopicPartition partition) {
-            out.writeString(partition.topic()).writeInt(partition.partition());
-        }
-
-        private static void writeOffset(FieldWriter out, WrittenOffset written) {
-            OffsetAndMetadata offset = written.offset();
-            out.writeLong(offset.offset());
-            out.writeLong(offset.leaderEpoch().orElse(-1));
-            out.writeString(offset.metadata());
-            out.writeLong(written.position());
-        }
+    private static FieldWriter writeOffset(FieldWriter out, WrittenOffset written) {
+        OffsetAndMetadata offset = written.offset();
+        return out.writeLong(offset.offset())
+                .writeLong(offset.leaderEpoch().orElse(-1))
+                .writeString(offset.metadata())
+                .writeLong(written.position());
     }
 
     /**

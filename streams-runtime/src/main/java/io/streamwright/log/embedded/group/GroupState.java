@@ -280,61 +280,34 @@ public final class GroupState {
         if (!record.groupId().equals(id.name())) {
             throw new IllegalStateException("group " + id.name() + " cannot take " + record);
         }
-        record.match(new GroupRecord.Cases<@Nullable Void>() {
-            @Override
-            public @Nullable Void membershipChanged(MembershipChanged changed) {
-                applyMembership(changed);
-                return null;
+        switch (record) {
+            case MembershipChanged changed -> applyMembership(changed);
+            case CoordinatorSeen(var _, int epoch) -> {
+                check(epoch >= coordinatorEpoch, record);
+                coordinatorEpoch = epoch;
             }
-
-            @Override
-            public @Nullable Void coordinatorSeen(CoordinatorSeen seen) {
-                check(seen.coordinatorEpoch() >= coordinatorEpoch, seen);
-                coordinatorEpoch = seen.coordinatorEpoch();
-                return null;
+            case OffsetCommitted(var _, TopicPartition partition, WrittenOffset offset) -> {
+                committed.put(partition, offset);
+                use(offset.position());
             }
-
-            @Override
-            public @Nullable Void offsetCommitted(OffsetCommitted commit) {
-                committed.put(commit.partition(), commit.committed());
-                use(commit.committed().position());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void offsetRemoved(OffsetRemoved removed) {
-                committed.remove(removed.partition());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void producerUpdated(ProducerUpdated updated) {
-                GroupProducer next = updated.producer();
+            case OffsetRemoved(var _, TopicPartition partition) -> committed.remove(partition);
+            case ProducerUpdated(var _, GroupProducer next) -> {
                 GroupProducer known = producers.get(next.producerId());
-                check(known == null || known.epoch() <= next.epoch(), updated);
+                check(known == null || known.epoch() <= next.epoch(), record);
                 producers.put(next.producerId(), next);
                 next.pending().values().forEach(offset -> use(offset.position()));
-                return null;
             }
-
-            @Override
-            public @Nullable Void producerIdle(ProducerIdle idle) {
-                GroupProducer known = producers.get(idle.producerId());
-                check(known == null || (!known.isOpen() && known.epoch() <= idle.epoch()), idle);
-                producers.put(
-                        idle.producerId(),
-                        new GroupProducer(idle.producerId(), idle.epoch(), false, 0, Map.of(), idle.sinceMs()));
-                return null;
+            case ProducerIdle(var _, long producerId, long epoch, long sinceMs) -> {
+                GroupProducer known = producers.get(producerId);
+                check(known == null || (!known.isOpen() && known.epoch() <= epoch), record);
+                producers.put(producerId, new GroupProducer(producerId, epoch, false, 0, Map.of(), sinceMs));
             }
-
-            @Override
-            public @Nullable Void producerExpired(ProducerExpired expired) {
-                GroupProducer known = producers.get(expired.producerId());
-                check(known == null || !known.isOpen(), expired);
-                producers.remove(expired.producerId());
-                return null;
+            case ProducerExpired(var _, long producerId) -> {
+                GroupProducer known = producers.get(producerId);
+                check(known == null || !known.isOpen(), record);
+                producers.remove(producerId);
             }
-        });
+        }
     }
 
     private void applyMembership(MembershipChanged changed) {
