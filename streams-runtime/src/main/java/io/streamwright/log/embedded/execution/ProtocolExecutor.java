@@ -221,39 +221,26 @@ public record ProtocolExecutor(
     }
 
     private static @Nullable RecordBatch batchOf(PartitionRecord record, @Nullable RecordBatch data) {
-        return record.match(new PartitionRecord.Cases<@Nullable RecordBatch>() {
-            @Override
-            public @Nullable RecordBatch dataBatch(PartitionRecord.DataBatch header) {
+        return switch (record) {
+            case PartitionRecord.DataBatch header -> {
                 if (data == null) {
                     throw new IllegalStateException("a header without its batch: " + header);
                 }
                 data.placeAt(header.baseOffset(), header.appendedAtMs());
-                return data;
+                yield data;
             }
-
-            @Override
-            public @Nullable RecordBatch controlMarker(PartitionRecord.ControlMarker control) {
-                EndMarker marker = control.marker();
+            case PartitionRecord.ControlMarker(long offset, EndMarker marker, long appendedAtMs) -> {
                 RecordBatch batch = BatchBuilder.marker(
                         marker.transaction().producerId(),
                         marker.transaction().dataEpoch(),
                         marker.isCommit(),
                         marker.coordinatorEpoch(),
-                        control.appendedAtMs());
-                batch.placeAt(control.offset(), control.appendedAtMs());
-                return batch;
+                        appendedAtMs);
+                batch.placeAt(offset, appendedAtMs);
+                yield batch;
             }
-
-            @Override
-            public @Nullable RecordBatch startOffsetRaised(PartitionRecord.StartOffsetRaised raised) {
-                return null;
-            }
-
-            @Override
-            public @Nullable RecordBatch producersExpired(PartitionRecord.ProducersExpired expired) {
-                return null;
-            }
-        });
+            case PartitionRecord.StartOffsetRaised _, PartitionRecord.ProducersExpired _ -> null;
+        };
     }
 
     /**

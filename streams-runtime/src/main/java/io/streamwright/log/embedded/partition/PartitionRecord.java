@@ -3,7 +3,6 @@ package io.streamwright.log.embedded.partition;
 import io.streamwright.log.embedded.protocol.EndMarker;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A change to a partition's state: an appended batch or end marker, a new log start offset, or the expiry of producers.
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * not stored as batches, so each requires a new snapshot in the same write.
  */
 public sealed interface PartitionRecord {
-
-    <R extends @Nullable Object> R match(Cases<R> cases);
 
     /**
      * Returns whether this change is stored as a data batch or end marker. Any other change must be stored in a
@@ -43,11 +40,6 @@ public sealed interface PartitionRecord {
         public long nextOffset() {
             return baseOffset + recordCount;
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.dataBatch(this);
-        }
     }
 
     /**
@@ -61,20 +53,10 @@ public sealed interface PartitionRecord {
                 throw new IllegalArgumentException("negative offset " + offset + " of " + marker);
             }
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.controlMarker(this);
-        }
     }
 
     /** The log start offset advanced, deleting earlier records. */
-    record StartOffsetRaised(long startOffset) implements PartitionRecord {
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.startOffsetRaised(this);
-        }
-    }
+    record StartOffsetRaised(long startOffset) implements PartitionRecord {}
 
     /**
      * The result of a producer expiry check.
@@ -87,21 +69,5 @@ public sealed interface PartitionRecord {
             producerIds = List.copyOf(producerIds);
             fromTheFuture = List.copyOf(fromTheFuture);
         }
-
-        @Override
-        public <R extends @Nullable Object> R match(Cases<R> cases) {
-            return cases.producersExpired(this);
-        }
-    }
-
-    /** A visitor with one method per subtype. */
-    interface Cases<R extends @Nullable Object> {
-        R dataBatch(DataBatch record);
-
-        R controlMarker(ControlMarker record);
-
-        R startOffsetRaised(StartOffsetRaised record);
-
-        R producersExpired(ProducersExpired record);
     }
 }

@@ -19,7 +19,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that validates a partition's appends and markers (KIP-98, KIP-890). It supports only transactional
@@ -159,34 +158,16 @@ public final class PartitionState {
      * @throws IllegalStateException if it contradicts earlier records, meaning a corrupt log; the state is unchanged
      */
     public void apply(PartitionRecord record) {
-        record.match(new PartitionRecord.Cases<@Nullable Void>() {
-            @Override
-            public @Nullable Void dataBatch(DataBatch batch) {
-                applyData(batch);
-                return null;
+        switch (record) {
+            case DataBatch batch -> applyData(batch);
+            case ControlMarker marker -> applyMarker(marker);
+            case StartOffsetRaised(long offset) -> applyStart(offset);
+            case ProducersExpired(List<Long> expired, List<Long> fromTheFuture, long nowMs) -> {
+                expired.forEach(producers::remove);
+                fromTheFuture.forEach(
+                        id -> producers.computeIfPresent(id, (_, producer) -> producer.lastWritten(nowMs)));
             }
-
-            @Override
-            public @Nullable Void controlMarker(ControlMarker marker) {
-                applyMarker(marker);
-                return null;
-            }
-
-            @Override
-            public @Nullable Void startOffsetRaised(StartOffsetRaised raised) {
-                applyStart(raised.startOffset());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void producersExpired(ProducersExpired expired) {
-                expired.producerIds().forEach(producers::remove);
-                expired.fromTheFuture()
-                        .forEach(id -> producers.computeIfPresent(
-                                id, (same, producer) -> producer.lastWritten(expired.nowMs())));
-                return null;
-            }
-        });
+        }
     }
 
     private void applyData(DataBatch batch) {

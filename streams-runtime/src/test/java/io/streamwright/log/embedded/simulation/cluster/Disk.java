@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The cluster's durable state, and the records that read-committed readers have seen. */
 public final class Disk {
@@ -48,40 +47,28 @@ public final class Disk {
     void wrote(int leaderEpoch, List<StoredRecord> records) {
         for (StoredRecord stored : records) {
             world.trace("disk", () -> "" + stored);
-            stored.match(new StoredRecord.Cases<@Nullable Void>() {
-                @Override
-                public @Nullable Void ofCoordinator(StoredRecord.OfCoordinator of) {
-                    checks.coordinatorWrites(of.record(), leaderEpoch);
-                    machines.apply(of);
-                    return null;
+            switch (stored) {
+                case StoredRecord.OfCoordinator(var record) -> {
+                    checks.coordinatorWrites(record, leaderEpoch);
+                    machines.apply(stored);
                 }
-
-                @Override
-                public @Nullable Void ofGroup(StoredRecord.OfGroup of) {
-                    checks.groupWrites(of.group(), of.record());
-                    machines.apply(of);
-                    return null;
+                case StoredRecord.OfGroup(var group, var record) -> {
+                    checks.groupWrites(group, record);
+                    machines.apply(stored);
                 }
-
-                @Override
-                public @Nullable Void ofPartition(StoredRecord.OfPartition of) {
-                    checks.partitionWrites(of.partition(), of.record());
-                    machines.apply(of);
-                    if (of.record() instanceof PartitionRecord.DataBatch batch) {
-                        contentsOf(of.partition())
+                case StoredRecord.OfPartition(var partition, var record, var values) -> {
+                    checks.partitionWrites(partition, record);
+                    machines.apply(stored);
+                    if (record instanceof PartitionRecord.DataBatch batch) {
+                        contentsOf(partition)
                                 .batches
                                 .add(new Batch(
-                                        batch.baseOffset(), batch.producer().transaction(), of.values()));
+                                        batch.baseOffset(), batch.producer().transaction(), values));
                     }
-                    checks.partitionWrote(of.partition());
-                    return null;
+                    checks.partitionWrote(partition);
                 }
-
-                @Override
-                public @Nullable Void snapshotOf(StoredRecord.SnapshotOf of) {
-                    return null; // says what is known already
-                }
-            });
+                case StoredRecord.SnapshotOf _ -> {} // says what is known already
+            }
         }
         contents.forEach(this::read);
     }

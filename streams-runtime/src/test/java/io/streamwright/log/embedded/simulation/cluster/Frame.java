@@ -1,5 +1,7 @@
 package io.streamwright.log.embedded.simulation.cluster;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;
 import io.streamwright.log.embedded.group.GroupRecord;
 import io.streamwright.log.embedded.group.GroupRecordCodec;
@@ -23,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One write as its bytes stand on disk: whole if the checksum says so, and otherwise not there at all. It uses the
@@ -39,8 +40,8 @@ final class Frame {
     private Frame() {}
 
     static byte[] encode(List<StoredRecord> records) {
-        List<byte[]> parts = new ArrayList<>();
-        records.forEach(stored -> stored.match(new Encoder(parts)));
+        List<byte[]> parts =
+                records.stream().flatMap(stored -> encodePart(stored).stream()).toList();
         int size = parts.stream().mapToInt(part -> Integer.BYTES + part.length).sum();
         ByteBuffer frame = ByteBuffer.allocate(Long.BYTES + size);
         frame.position(Long.BYTES);
@@ -74,84 +75,51 @@ final class Frame {
         return Optional.of(records);
     }
 
-    private record Encoder(List<byte[]> parts) implements StoredRecord.Cases<@Nullable Void> {
-        @Override
-        public @Nullable Void ofCoordinator(OfCoordinator stored) {
-            return add(COORDINATOR, CoordinatorRecordCodec.encode(stored.record()));
-        }
-
-        @Override
-        public @Nullable Void ofGroup(OfGroup stored) {
-            return add(GROUP, GroupRecordCodec.encode(stored.record()));
-        }
-
-        @Override
-        public @Nullable Void snapshotOf(SnapshotOf stored) {
-            byte[] snapshot = PartitionSnapshotCodec.encode(stored.snapshot());
-            byte[] id = idOf(new FieldWriter(1, SNAPSHOT), stored.partition()).toBytes();
-            return add(
-                    SNAPSHOT,
-                    ByteBuffer.allocate(Integer.BYTES + id.length + snapshot.length)
-                            .putInt(id.length)
-                            .put(id)
-                            .put(snapshot)
-                            .array());
-        }
-
-        @Override
-        public @Nullable Void ofPartition(OfPartition stored) {
-            return stored.record().match(new BatchEncoder(this, stored.partition()));
-        }
-
-        private @Nullable Void add(int kind, byte[] body) {
-            byte[] part = new byte[body.length + 1];
-            part[0] = (byte) kind;
-            System.arraycopy(body, 0, part, 1, body.length);
-            parts.add(part);
-            return null;
-        }
+    private static Optional<byte[]> encodePart(StoredRecord stored) {
+        return switch (stored) {
+            case OfCoordinator(var record) -> part(COORDINATOR, CoordinatorRecordCodec.encode(record));
+            case OfGroup(var _, GroupRecord record) -> part(GROUP, GroupRecordCodec.encode(record));
+            case SnapshotOf(PartitionId partition, var snapshot) -> {
+                byte[] id = idOf(new FieldWriter(1, SNAPSHOT), partition).toBytes();
+                yield part(
+                        SNAPSHOT,
+                        Bytes.concat(Ints.toByteArray(id.length), id, PartitionSnapshotCodec.encode(snapshot)));
+            }
+            case OfPartition(PartitionId partition, PartitionRecord record, var _) -> encodeBatch(partition, record);
+        };
     }
 
-    private record BatchEncoder(Encoder encoder, PartitionId partition)
-            implements PartitionRecord.Cases<@Nullable Void> {
-        @Override
-        public @Nullable Void dataBatch(PartitionRecord.DataBatch batch) {
-            return encoder.add(
-                    BATCH,
-                    idOf(new FieldWriter(1, BATCH), partition)
-                            .writeLong(batch.baseOffset())
-                            .writeInt(batch.recordCount())
-                            .writeLong(batch.producer().producerId())
-                            .writeLong(batch.producer().epoch())
-                            .writeInt(batch.baseSequence())
-                            .writeLong(batch.appendedAtMs())
-                            .toBytes());
-        }
+    private static Optional<byte[]> encodeBatch(PartitionId partition, PartitionRecord record) {
+        return switch (record) {
+            case PartitionRecord.DataBatch batch ->
+                part(
+                        BATCH,
+                        idOf(new FieldWriter(1, BATCH), partition)
+                                .writeLong(batch.baseOffset())
+                                .writeInt(batch.recordCount())
+                                .writeLong(batch.producer().producerId())
+                                .writeLong(batch.producer().epoch())
+                                .writeInt(batch.baseSequence())
+                                .writeLong(batch.appendedAtMs())
+                                .toBytes());
+            case PartitionRecord.ControlMarker(long offset, EndMarker marker, long appendedAtMs) ->
+                part(
+                        MARKER,
+                        idOf(new FieldWriter(1, MARKER), partition)
+                                .writeLong(offset)
+                                .writeLong(marker.transaction().producerId())
+                                .writeLong(marker.transaction().dataEpoch())
+                                .writeEnum(marker.end())
+                                .writeInt(marker.coordinatorEpoch())
+                                .writeLong(appendedAtMs)
+                                .toBytes());
+            // The snapshot that must follow has these.
+            case PartitionRecord.StartOffsetRaised _, PartitionRecord.ProducersExpired _ -> Optional.empty();
+        };
+    }
 
-        @Override
-        public @Nullable Void controlMarker(PartitionRecord.ControlMarker control) {
-            EndMarker marker = control.marker();
-            return encoder.add(
-                    MARKER,
-                    idOf(new FieldWriter(1, MARKER), partition)
-                            .writeLong(control.offset())
-                            .writeLong(marker.transaction().producerId())
-                            .writeLong(marker.transaction().dataEpoch())
-                            .writeEnum(marker.end())
-                            .writeInt(marker.coordinatorEpoch())
-                            .writeLong(control.appendedAtMs())
-                            .toBytes());
-        }
-
-        @Override
-        public @Nullable Void startOffsetRaised(PartitionRecord.StartOffsetRaised raised) {
-            return null; // the snapshot that must follow says it
-        }
-
-        @Override
-        public @Nullable Void producersExpired(PartitionRecord.ProducersExpired expired) {
-            return null; // the snapshot that must follow says it
-        }
+    private static Optional<byte[]> part(int kind, byte[] body) {
+        return Optional.of(Bytes.concat(new byte[] {(byte) kind}, body));
     }
 
     private static FieldWriter idOf(FieldWriter out, PartitionId id) {

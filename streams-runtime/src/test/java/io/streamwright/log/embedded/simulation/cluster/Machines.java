@@ -9,7 +9,6 @@ import io.streamwright.log.embedded.protocol.GroupId;
 import io.streamwright.log.embedded.protocol.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** State machines of the protocol side by side: those of a shard, or those of the whole cluster as they are on disk. */
 public final class Machines {
@@ -54,29 +53,12 @@ public final class Machines {
 
     /** Makes a record part of the state of its machine. */
     void apply(StoredRecord stored) {
-        stored.match(new StoredRecord.Cases<@Nullable Void>() {
-            @Override
-            public @Nullable Void ofCoordinator(StoredRecord.OfCoordinator of) {
-                coordinator.apply(of.record());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void ofGroup(StoredRecord.OfGroup of) {
-                group(of.group()).apply(of.record());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void ofPartition(StoredRecord.OfPartition of) {
-                partition(of.partition()).apply(of.record());
-                return null;
-            }
-
-            @Override
-            public @Nullable Void snapshotOf(StoredRecord.SnapshotOf of) {
-                return null; // says what is known already
-            }
-        });
+        switch (stored) {
+            case StoredRecord.OfCoordinator(var record) -> coordinator.apply(record);
+            case StoredRecord.OfGroup(GroupId id, var record) -> group(id).apply(record);
+            case StoredRecord.OfPartition(PartitionId id, var record, var _) ->
+                partition(id).apply(record);
+            case StoredRecord.SnapshotOf _ -> {} // says what is known already
+        }
     }
 }

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a shard's state machines: coordinator and groups from the latest record per key, in any order; partitions
@@ -28,40 +27,22 @@ final class ShardRecovery {
     private final List<OfPartition> batches = new ArrayList<>();
 
     void read(StoredRecord stored) {
-        stored.match(new StoredRecord.Cases<@Nullable Void>() {
-            @Override
-            public @Nullable Void ofCoordinator(OfCoordinator of) {
-                CoordinatorRecord record = of.record();
-                return put("coordinator/" + record.key(), record.isTombstone(), of);
-            }
-
-            @Override
-            public @Nullable Void ofGroup(OfGroup of) {
-                GroupRecord record = of.record();
-                return put("group/" + of.group().name() + "/" + record.key(), record.isTombstone(), of);
-            }
-
-            @Override
-            public @Nullable Void ofPartition(OfPartition of) {
-                batches.add(of);
-                return null;
-            }
-
-            @Override
-            public @Nullable Void snapshotOf(SnapshotOf of) {
-                snapshots.put(of.partition(), of.snapshot());
-                return null;
-            }
-        });
+        switch (stored) {
+            case OfCoordinator(CoordinatorRecord record) ->
+                put("coordinator/" + record.key(), record.isTombstone(), stored);
+            case OfGroup(var group, GroupRecord record) ->
+                put("group/" + group.name() + "/" + record.key(), record.isTombstone(), stored);
+            case OfPartition batch -> batches.add(batch);
+            case SnapshotOf(PartitionId partition, PartitionSnapshot snapshot) -> snapshots.put(partition, snapshot);
+        }
     }
 
-    private @Nullable Void put(String key, boolean isTombstone, StoredRecord stored) {
+    private void put(String key, boolean isTombstone, StoredRecord stored) {
         if (isTombstone) {
             tables.remove(key);
         } else {
             tables.put(key, stored);
         }
-        return null;
     }
 
     Machines machines(Random order) {
@@ -80,26 +61,11 @@ final class ShardRecovery {
     }
 
     private static long offsetOf(PartitionRecord record) {
-        return record.match(new PartitionRecord.Cases<Long>() {
-            @Override
-            public Long dataBatch(PartitionRecord.DataBatch batch) {
-                return batch.baseOffset();
-            }
-
-            @Override
-            public Long controlMarker(PartitionRecord.ControlMarker marker) {
-                return marker.offset();
-            }
-
-            @Override
-            public Long startOffsetRaised(PartitionRecord.StartOffsetRaised raised) {
-                throw new AssertionError("not a batch: " + raised);
-            }
-
-            @Override
-            public Long producersExpired(PartitionRecord.ProducersExpired expired) {
-                throw new AssertionError("not a batch: " + expired);
-            }
-        });
+        return switch (record) {
+            case PartitionRecord.DataBatch batch -> batch.baseOffset();
+            case PartitionRecord.ControlMarker marker -> marker.offset();
+            case PartitionRecord.StartOffsetRaised _, PartitionRecord.ProducersExpired _ ->
+                throw new AssertionError("not a batch: " + record);
+        };
     }
 }
