@@ -83,7 +83,7 @@ import org.jspecify.annotations.Nullable;
  * Translates a logical plan into a topology of sources, processors, sinks and stores. Used for one build, on one
  * thread.
  */
-final class Lowering implements PlanNode.Cases {
+final class Lowering {
     private final Plan plan;
     private final TableRoles roles;
     private final TableLookups lookups;
@@ -118,12 +118,35 @@ final class Lowering implements PlanNode.Cases {
                 new Lowering(Rewriting.rewrite(recorder.plan(), optimizations, recorder::callSite), topology);
         for (PlanNode node : lowering.plan.inTurn()) {
             beforeTurn.accept(node.turn());
-            lowering.graph.addFrom(recorder.callSite(node), () -> node.match(lowering));
+            lowering.graph.addFrom(recorder.callSite(node), () -> lowering.lower(node));
         }
         lowering.sinks.addSharedTopics();
         lowering.describeStores();
         lowering.graph.describeTables(lowering.tables.describe());
         return lowering.topology;
+    }
+
+    private void lower(PlanNode any) {
+        switch (any) {
+            case StreamSource node -> streamSource(node);
+            case TableSource node -> tableSource(node);
+            case StreamStep node -> streamStep(node);
+            case StreamSink node -> streamSink(node);
+            case Repartition node -> repartition(node);
+            case StreamTable node -> streamTable(node);
+            case Aggregation node -> aggregation(node);
+            case Cogroup node -> cogroup(node);
+            case TableTransform node -> tableTransform(node);
+            case Suppression node -> suppression(node);
+            case TableJoin node -> tableJoin(node);
+            case ForeignKeyJoin node -> foreignKeyJoin(node);
+            case StreamJoin node -> streamJoin(node);
+            case StreamTableJoin node -> streamTableJoin(node);
+            case Regrouping node -> regrouping(node);
+            case GlobalStore node -> globalStore(node);
+            case GlobalTableJoin node -> globalTableJoin(node);
+            case StoreDeclaration node -> storeDeclaration(node);
+        }
     }
 
     private void describeStores() {
@@ -145,13 +168,11 @@ final class Lowering implements PlanNode.Cases {
         }
     }
 
-    @Override
-    public void streamSource(StreamSource node) {
+    private void streamSource(StreamSource node) {
         addSource(node.name(), node.topics(), node.pattern(), node.consumption());
     }
 
-    @Override
-    public void tableSource(TableSource node) {
+    private void tableSource(TableSource node) {
         addSource(node.sourceName(), List.of(node.topic()), Optional.empty(), node.consumption());
         boolean kept = addTable(node, SourceTable::of, List.of(node.sourceName()));
         if (kept && node.topicIsChangelog()) {
@@ -174,8 +195,7 @@ final class Lowering implements PlanNode.Cases {
         }
     }
 
-    @Override
-    public void streamStep(StreamStep node) {
+    private void streamStep(StreamStep node) {
         if (node.work() instanceof StepWork.FixedKey fixedKey) {
             graph.addFixedKeyProcessor(node.name(), fixedKey.supplier(), plan.parentNames(node));
         } else if (node.work() instanceof StepWork.FreeKey freeKey) {
@@ -191,8 +211,7 @@ final class Lowering implements PlanNode.Cases {
         }
     }
 
-    @Override
-    public void streamSink(StreamSink node) {
+    private void streamSink(StreamSink node) {
         graph.addSink(new SinkNode(
                 node.name(),
                 plan.parentNames(node),
@@ -207,32 +226,27 @@ final class Lowering implements PlanNode.Cases {
         return keys instanceof WindowedSerializer<?> windowed ? new WindowedSinkSerializer<>(windowed) : keys;
     }
 
-    @Override
-    public void streamTable(StreamTable node) {
+    private void streamTable(StreamTable node) {
         addTable(node, SourceTable::of, plan.parentNames(node));
     }
 
-    @Override
-    public void aggregation(Aggregation node) {
+    private void aggregation(Aggregation node) {
         addTable(node, node.operation(), plan.parentNames(node));
     }
 
-    @Override
-    public void cogroup(Cogroup node) {
+    private void cogroup(Cogroup node) {
         graph.addProcessor(node.name(), MergeUpdates.in(roles.roleOf(node)), plan.parentNames(node));
         graph.copartition(plan.sourceNames(node.id()));
     }
 
-    @Override
-    public void tableTransform(TableTransform node) {
+    private void tableTransform(TableTransform node) {
         addTable(node, node.operation(), plan.parentNames(node));
         if (!node.connected().isEmpty()) {
             graph.connect(node.name(), node.connected());
         }
     }
 
-    @Override
-    public void suppression(Suppression node) {
+    private void suppression(Suppression node) {
         List<StoreBuilder<?>> buffer = List.of(node.buffer().get());
         UpstreamWindows upstream = WindowLineage.of(plan, node.parents().get(0));
         addStored(
@@ -242,9 +256,8 @@ final class Lowering implements PlanNode.Cases {
                 plan.parentNames(node));
     }
 
-    @Override
     @SuppressWarnings("unchecked") // types were checked at the DSL call
-    public void tableJoin(TableJoin node) {
+    private void tableJoin(TableJoin node) {
         ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object> joiner =
                 (ValueJoiner<@Nullable Object, @Nullable Object, @Nullable Object>) node.joiner();
         TableLookup<Object, Object> left = lookups.of(node.left());
@@ -267,8 +280,7 @@ final class Lowering implements PlanNode.Cases {
         copartition(node.left(), node.right());
     }
 
-    @Override
-    public void streamJoin(StreamJoin node) {
+    private void streamJoin(StreamJoin node) {
         StreamJoin.Names names = node.names();
         StreamJoinStores stores = node.stores();
         List<String> keepsLeft = List.of(plan.node(node.left()).name());
@@ -290,9 +302,8 @@ final class Lowering implements PlanNode.Cases {
         copartition(node.left(), node.right());
     }
 
-    @Override
     @SuppressWarnings("unchecked") // as above
-    public void streamTableJoin(StreamTableJoin node) {
+    private void streamTableJoin(StreamTableJoin node) {
         ValueJoinerWithKey<@Nullable Object, Object, @Nullable Object, @Nullable Object> joiner =
                 (ValueJoinerWithKey<@Nullable Object, Object, @Nullable Object, @Nullable Object>) node.joiner();
         TableLookup<@Nullable Object, Object> table = lookups.of(node.table());
@@ -316,8 +327,7 @@ final class Lowering implements PlanNode.Cases {
         return RecordBufferSpec.builder(grace.period().store(), serdes.key(), serdes.value());
     }
 
-    @Override
-    public void foreignKeyJoin(ForeignKeyJoin node) {
+    private void foreignKeyJoin(ForeignKeyJoin node) {
         new ForeignKeyLowering(node, plan, lookups, graph).lower();
         addTable(node, SourceTable::of, List.of(node.names().response().resolve()));
     }
@@ -328,13 +338,11 @@ final class Lowering implements PlanNode.Cases {
         graph.copartition(sources);
     }
 
-    @Override
-    public void regrouping(Regrouping node) {
+    private void regrouping(Regrouping node) {
         graph.addProcessor(node.name(), node.supplier(), plan.parentNames(node));
     }
 
-    @Override
-    public void globalStore(GlobalStore node) {
+    private void globalStore(GlobalStore node) {
         Consumption consumption = node.consumption();
         graph.addGlobalStore(
                 node.builder().get(),
@@ -350,13 +358,11 @@ final class Lowering implements PlanNode.Cases {
                 node.work());
     }
 
-    @Override
-    public void globalTableJoin(GlobalTableJoin node) {
+    private void globalTableJoin(GlobalTableJoin node) {
         graph.addProcessor(node.name(), node.work(), plan.parentNames(node));
     }
 
-    @Override
-    public void storeDeclaration(StoreDeclaration node) {
+    private void storeDeclaration(StoreDeclaration node) {
         graph.addStore(node.builder(), List.of());
     }
 
@@ -377,8 +383,7 @@ final class Lowering implements PlanNode.Cases {
         graph.addProcessor(name, StoredSupplier.of(work, stores), parents);
     }
 
-    @Override
-    public void repartition(Repartition node) {
+    private void repartition(Repartition node) {
         TopicRef topic = TopicRef.internal(node.route().topic());
         graph.addRepartitionTopic(new RepartitionTopic(topic, node.partitions()));
         List<String> parents = plan.parentNames(node);

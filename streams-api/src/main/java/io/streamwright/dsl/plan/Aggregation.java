@@ -39,9 +39,4 @@ public record Aggregation(
     public Optional<WindowClosing> closing() {
         return operation.closing();
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.aggregation(this);
-    }
 }

@@ -24,9 +24,4 @@ public record Cogroup(
     public Optional<Materialization> keptIn() {
         return Optional.of(store);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.cogroup(this);
-    }
 }

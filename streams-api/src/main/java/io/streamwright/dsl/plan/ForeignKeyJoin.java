@@ -94,9 +94,4 @@ public record ForeignKeyJoin(
     public Optional<Materialization> keepableIn() {
         return Optional.of(store);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.foreignKeyJoin(this);
-    }
 }

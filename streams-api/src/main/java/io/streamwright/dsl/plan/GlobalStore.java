@@ -19,10 +19,4 @@ public record GlobalStore(
         Consumption consumption,
         ProcessorSupplier<?, ?, ?, ?> work,
         Supplier<? extends StoreBuilder<?>> builder)
-        implements RootNode {
-
-    @Override
-    public void match(Cases cases) {
-        cases.globalStore(this);
-    }
-}
+        implements RootNode {}

@@ -20,9 +20,4 @@ public record GlobalTableJoin(
     public GlobalTableJoin withParents(List<Integer> newParents) {
         return new GlobalTableJoin(id, name, newParents, keepsUnmatched, work);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.globalTableJoin(this);
-    }
 }

@@ -45,49 +45,4 @@ public sealed interface PlanNode
     default PlanNode withParents(List<Integer> newParents) {
         throw new IllegalStateException(name() + " cannot get parents " + newParents);
     }
-
-    /** Calls the method of the visitor {@code cases} that corresponds to this node's type. */
-    void match(Cases cases);
-
-    /**
-     * A visitor with one method for each type of plan node, so that a new type breaks every implementation at compile
-     * time.
-     */
-    interface Cases {
-        void streamSource(StreamSource node);
-
-        void tableSource(TableSource node);
-
-        void streamStep(StreamStep node);
-
-        void streamSink(StreamSink node);
-
-        void repartition(Repartition node);
-
-        void streamTable(StreamTable node);
-
-        void aggregation(Aggregation node);
-
-        void cogroup(Cogroup node);
-
-        void tableTransform(TableTransform node);
-
-        void suppression(Suppression node);
-
-        void tableJoin(TableJoin node);
-
-        void foreignKeyJoin(ForeignKeyJoin node);
-
-        void streamJoin(StreamJoin node);
-
-        void streamTableJoin(StreamTableJoin node);
-
-        void regrouping(Regrouping node);
-
-        void globalStore(GlobalStore node);
-
-        void globalTableJoin(GlobalTableJoin node);
-
-        void storeDeclaration(StoreDeclaration node);
-    }
 }

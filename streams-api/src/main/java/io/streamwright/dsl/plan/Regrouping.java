@@ -15,9 +15,4 @@ public record Regrouping(int id, String name, List<Integer> parents, ProcessorSu
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.regrouping(this);
-    }
 }

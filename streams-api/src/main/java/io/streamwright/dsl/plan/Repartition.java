@@ -70,9 +70,4 @@ public record Repartition(
     public Repartition withTurn(int newTurn) {
         return new Repartition(id, newTurn, parents, route, payload, serdes, partitioner, partitions);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.repartition(this);
-    }
 }

@@ -9,9 +9,4 @@ public record StoreDeclaration(int id, StoreBuilder<?> builder) implements RootN
     public String name() {
         return builder.name();
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.storeDeclaration(this);
-    }
 }

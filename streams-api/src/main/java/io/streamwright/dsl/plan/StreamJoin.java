@@ -46,9 +46,4 @@ public record StreamJoin(
     public boolean hasOneStore() {
         return left == right;
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamJoin(this);
-    }
 }

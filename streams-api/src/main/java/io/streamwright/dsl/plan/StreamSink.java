@@ -28,9 +28,4 @@ public record StreamSink(
     public StreamSink withParents(List<Integer> newParents) {
         return new StreamSink(id, name, newParents, target, serdes, partitioner);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamSink(this);
-    }
 }

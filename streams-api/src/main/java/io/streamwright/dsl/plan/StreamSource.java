@@ -12,9 +12,4 @@ public record StreamSource(int id, String name, List<String> topics, Optional<Pa
     public StreamSource {
         topics = List.copyOf(topics);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamSource(this);
-    }
 }

@@ -19,9 +19,4 @@ public record StreamStep(int id, String name, List<Integer> parents, Effect effe
     public StreamStep withParents(List<Integer> newParents) {
         return new StreamStep(id, name, newParents, effect, work, stores);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamStep(this);
-    }
 }

@@ -24,9 +24,4 @@ public record StreamTable(int id, String name, List<Integer> parents, Materializ
     public Optional<Materialization> keepableIn() {
         return Optional.of(store);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamTable(this);
-    }
 }

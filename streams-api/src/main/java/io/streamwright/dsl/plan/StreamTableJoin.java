@@ -35,9 +35,4 @@ public record StreamTableJoin(
     public StreamTableJoin withParents(List<Integer> newParents) {
         return new StreamTableJoin(id, name, newParents, table, keepsUnmatched, joiner, grace);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.streamTableJoin(this);
-    }
 }

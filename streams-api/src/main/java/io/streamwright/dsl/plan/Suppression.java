@@ -31,9 +31,4 @@ public record Suppression(
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.suppression(this);
-    }
 }

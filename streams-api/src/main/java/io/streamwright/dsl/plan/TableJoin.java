@@ -39,9 +39,4 @@ public record TableJoin(
     public Optional<Materialization> keptIn() {
         return store;
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.tableJoin(this);
-    }
 }

@@ -30,9 +30,4 @@ public record TableSource(
     public Optional<Materialization> keepableIn() {
         return Optional.of(store);
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.tableSource(this);
-    }
 }

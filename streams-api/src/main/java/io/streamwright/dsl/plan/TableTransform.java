@@ -34,9 +34,4 @@ public record TableTransform(
     public Optional<Materialization> keptIn() {
         return store;
     }
-
-    @Override
-    public void match(Cases cases) {
-        cases.tableTransform(this);
-    }
 }
