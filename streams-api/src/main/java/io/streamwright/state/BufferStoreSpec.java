@@ -67,9 +67,4 @@ public record BufferStoreSpec<K, V>(
     public BufferStoreSpec<K, V> withCaching(boolean enabled) {
         return this;
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.buffer(this);
-    }
 }

@@ -86,9 +86,4 @@ public record KeyValueStoreSpec<K, V>(
         return new KeyValueStoreSpec<>(
                 name, supplier, keySerde, valueSerde, format, loggingEnabled, logConfig, enabled);
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.keyValue(this);
-    }
 }

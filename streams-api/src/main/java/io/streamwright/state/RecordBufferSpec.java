@@ -74,9 +74,4 @@ public record RecordBufferSpec<K, V>(
     public RecordBufferSpec<K, V> withCaching(boolean enabled) {
         return this;
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.recordBuffer(this);
-    }
 }

@@ -84,9 +84,4 @@ public record SessionStoreSpec<K, V>(
     public SessionStoreSpec<K, V> withCaching(boolean enabled) {
         return new SessionStoreSpec<>(name, supplier, keySerde, valueSerde, format, loggingEnabled, logConfig, enabled);
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.session(this);
-    }
 }

@@ -74,29 +74,4 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
 
     /** Returns a copy with caching enabled or disabled. */
     S withCaching(boolean enabled);
-
-    /** Calls the visitor method for this store type. */
-    <R> R match(Cases<R> cases);
-
-    /** A visitor with one method for each store type. */
-    interface Cases<R> {
-
-        /** Visits a key-value store. */
-        <K, V> R keyValue(KeyValueStoreSpec<K, V> spec);
-
-        /** Visits a window store. */
-        <K, V> R window(WindowStoreSpec<K, V> spec);
-
-        /** Visits a session store. */
-        <K, V> R session(SessionStoreSpec<K, V> spec);
-
-        /** Visits a suppression buffer. */
-        <K, V> R buffer(BufferStoreSpec<K, V> spec);
-
-        /** Visits a versioned store. */
-        <K, V> R versioned(VersionedStoreSpec<K, V> spec);
-
-        /** Visits the grace-period buffer of a stream-table join. */
-        <K, V> R recordBuffer(RecordBufferSpec<K, V> spec);
-    }
 }

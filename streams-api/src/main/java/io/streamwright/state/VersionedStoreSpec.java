@@ -76,9 +76,4 @@ public record VersionedStoreSpec<K, V>(
         }
         return this;
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.versioned(this);
-    }
 }

@@ -79,9 +79,4 @@ public record WindowStoreSpec<K, V>(
     public WindowStoreSpec<K, V> withCaching(boolean enabled) {
         return new WindowStoreSpec<>(name, supplier, keySerde, valueSerde, format, loggingEnabled, logConfig, enabled);
     }
-
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.window(this);
-    }
 }

@@ -32,7 +32,7 @@ public record StoreRole(HeldData data, String shape, boolean isTimed, boolean ma
 
     static StoreRole of(StoreNode store) {
         return store.builder() instanceof SpecifiedStoreBuilder<?> builder
-                ? builder.spec().match(new OfSpec(store.content().windows()))
+                ? of(builder.spec(), store.content().windows())
                 : new StoreRole(new HeldData(RowKind.TABLE, Map.of()), CUSTOM_STORE, false, false, false);
     }
 
@@ -40,85 +40,68 @@ public record StoreRole(HeldData data, String shape, boolean isTimed, boolean ma
         return data.kind();
     }
 
-    private record OfSpec(Optional<String> windows) implements StoreSpec.Cases<StoreRole> {
-        @Override
-        public <K, V> StoreRole keyValue(KeyValueStoreSpec<K, V> spec) {
-            HeldData data = spec.valueSerde() instanceof OperatorRows own
-                    ? declaredBy(own)
-                    : HeldData.of(RowKind.TABLE, spec.keySerde(), spec.valueSerde());
-            boolean isRaw =
-                    spec.keySerde() instanceof Serdes.BytesSerde && spec.valueSerde() instanceof Serdes.ByteArraySerde;
-            return new StoreRole(
-                    data,
-                    KEY_VALUE_STORE,
-                    spec.rowsByTime(),
-                    isRaw || data.kind().hasTimers(),
-                    false);
-        }
-
-        private static HeldData declaredBy(OperatorRows rows) {
-            RowKind kind = switch (rows.kind()) {
-                case TIMERS -> RowKind.TIMERS;
-                case DELAYED -> RowKind.DELAYED;
-                case CALLS -> RowKind.CALLS;
-                case UNMATCHED -> RowKind.UNMATCHED;
-                case SUBSCRIPTIONS -> RowKind.SUBSCRIPTIONS;
-                case IDS -> RowKind.WINDOWS;
-            };
-            if (!(rows instanceof OperatorRows.Holding held)) {
-                return new HeldData(kind, Map.of());
-            }
-            return kind == RowKind.UNMATCHED
-                    ? new HeldData(
-                            kind,
-                            Map.of(
-                                    HeldData.LEFT,
-                                    new HeldData.Part(held.keys(), held.values()),
-                                    HeldData.RIGHT,
-                                    new HeldData.Part(held.keys(), held.rightValues())))
-                    : HeldData.of(kind, held.keys(), held.values());
-        }
-
-        @Override
-        public <K, V> StoreRole window(WindowStoreSpec<K, V> spec) {
+    private static StoreRole of(StoreSpec<?> spec, Optional<String> windows) {
+        return switch (spec) {
+            case KeyValueStoreSpec<?, ?> keyValues -> ofKeyValues(keyValues);
             // A stream join stores single records, which remain valid for another join window.
-            String shape = spec.supplier().retainDuplicates()
-                    ? WITH_DUPLICATES
-                    : "window store ("
-                            + windows.orElse("size " + spec.supplier().windowSize() + " ms") + ")";
-            return timed(spec, RowKind.WINDOWS, shape);
-        }
+            case WindowStoreSpec<?, ?> store
+            when store.supplier().retainDuplicates() -> timed(spec, RowKind.WINDOWS, WITH_DUPLICATES);
+            case WindowStoreSpec<?, ?> store ->
+                timed(
+                        spec,
+                        RowKind.WINDOWS,
+                        "window store ("
+                                + windows.orElse("size " + store.supplier().windowSize() + " ms") + ")");
+            case SessionStoreSpec<?, ?> _ ->
+                timed(
+                        spec,
+                        RowKind.SESSIONS,
+                        "session store" + windows.map(gap -> " (" + gap + ")").orElse(""));
+            case BufferStoreSpec<?, ?> _ -> timed(spec, RowKind.SUPPRESSED, SUPPRESSION_BUFFER);
+            case VersionedStoreSpec<?, ?> _ -> timed(spec, RowKind.VERSIONS, VERSIONED_STORE);
+            case RecordBufferSpec<?, ?> _ -> timed(spec, RowKind.JOIN_BUFFER, JOIN_BUFFER);
+        };
+    }
 
-        @Override
-        public <K, V> StoreRole session(SessionStoreSpec<K, V> spec) {
-            return timed(
-                    spec,
-                    RowKind.SESSIONS,
-                    "session store" + windows.map(gap -> " (" + gap + ")").orElse(""));
-        }
+    private static StoreRole ofKeyValues(KeyValueStoreSpec<?, ?> spec) {
+        HeldData data = spec.valueSerde() instanceof OperatorRows own
+                ? declaredBy(own)
+                : HeldData.of(RowKind.TABLE, spec.keySerde(), spec.valueSerde());
+        boolean isRaw =
+                spec.keySerde() instanceof Serdes.BytesSerde && spec.valueSerde() instanceof Serdes.ByteArraySerde;
+        return new StoreRole(
+                data, KEY_VALUE_STORE, spec.rowsByTime(), isRaw || data.kind().hasTimers(), false);
+    }
 
-        @Override
-        public <K, V> StoreRole buffer(BufferStoreSpec<K, V> spec) {
-            return timed(spec, RowKind.SUPPRESSED, SUPPRESSION_BUFFER);
+    private static HeldData declaredBy(OperatorRows rows) {
+        RowKind kind = switch (rows.kind()) {
+            case TIMERS -> RowKind.TIMERS;
+            case DELAYED -> RowKind.DELAYED;
+            case CALLS -> RowKind.CALLS;
+            case UNMATCHED -> RowKind.UNMATCHED;
+            case SUBSCRIPTIONS -> RowKind.SUBSCRIPTIONS;
+            case IDS -> RowKind.WINDOWS;
+        };
+        if (!(rows instanceof OperatorRows.Holding held)) {
+            return new HeldData(kind, Map.of());
         }
+        return kind == RowKind.UNMATCHED
+                ? new HeldData(
+                        kind,
+                        Map.of(
+                                HeldData.LEFT,
+                                new HeldData.Part(held.keys(), held.values()),
+                                HeldData.RIGHT,
+                                new HeldData.Part(held.keys(), held.rightValues())))
+                : HeldData.of(kind, held.keys(), held.values());
+    }
 
-        @Override
-        public <K, V> StoreRole versioned(VersionedStoreSpec<K, V> spec) {
-            return timed(spec, RowKind.VERSIONS, VERSIONED_STORE);
-        }
-
-        @Override
-        public <K, V> StoreRole recordBuffer(RecordBufferSpec<K, V> spec) {
-            return timed(spec, RowKind.JOIN_BUFFER, JOIN_BUFFER);
-        }
-
-        private static StoreRole timed(StoreSpec<?> spec, RowKind kind, String shape) {
-            return new StoreRole(
-                    HeldData.of(kind, spec.keySerde(), spec.valueSerde()),
-                    shape,
-                    true,
-                    false,
-                    spec.valueSerde() == OperatorRows.Kind.IDS);
-        }
+    private static StoreRole timed(StoreSpec<?> spec, RowKind kind, String shape) {
+        return new StoreRole(
+                HeldData.of(kind, spec.keySerde(), spec.valueSerde()),
+                shape,
+                true,
+                false,
+                spec.valueSerde() == OperatorRows.Kind.IDS);
     }
 }

@@ -182,56 +182,47 @@ final class StoreAssembly {
     private OpenStore open(TaskStore definition, StoreSpec<?> specification) {
         CustomDirectory directory = directory(definition);
         StateStoreContext context = options.context();
-        return specification.match(new StoreSpec.Cases<>() {
-            @Override
-            public <K, V> OpenStore keyValue(KeyValueStoreSpec<K, V> spec) {
+        return switch (specification) {
+            case KeyValueStoreSpec<?, ?> spec -> {
                 CommittedStorage storage = spec.custom().isPresent()
                         ? tiered(new SuppliedStorage(
                                 empty -> SuppliedKeyValues.open(spec.supplier(), directory, context, empty),
                                 definition.changelog()))
                         : builtInStorage(definition, spec);
-                return open(
+                yield open(
                         definition,
                         StoreKeys.PLAIN,
                         storage,
                         rows(spec, ValueLayout.of(spec), storage),
                         TypedKeyValueStore.of(spec));
             }
-
-            @Override
-            public <K, V> OpenStore window(WindowStoreSpec<K, V> spec) {
+            case WindowStoreSpec<?, ?> spec -> {
                 CommittedStorage storage = storage(
                         definition,
                         spec,
                         empty -> SuppliedWindows.of(spec, directory.open(spec.supplier(), context, empty), empty));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(spec));
-                return open(definition, keys, storage, bytes, TypedWindowStore.of(spec));
+                yield open(definition, keys, storage, bytes, TypedWindowStore.of(spec));
             }
-
-            @Override
-            public <K, V> OpenStore session(SessionStoreSpec<K, V> spec) {
+            case SessionStoreSpec<?, ?> spec -> {
                 CommittedStorage storage = storage(
                         definition,
                         spec,
                         empty -> SuppliedWindows.of(spec, directory.open(spec.supplier(), context, empty), empty));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 WindowKeys keys = WindowKeys.in(bytes, WindowsSpec.of(spec));
-                return open(definition, keys, storage, bytes, TypedSessionStore.of(spec));
+                yield open(definition, keys, storage, bytes, TypedSessionStore.of(spec));
             }
-
-            @Override
-            public <K, V> OpenStore buffer(BufferStoreSpec<K, V> spec) {
+            case BufferStoreSpec<?, ?> spec -> {
                 CommittedStorage storage = spec.inMemory()
                         ? inMemory()
                         : spec.loggingEnabled() ? persistent() : emptyDatabase(directory, layout(definition, spec));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 StoreKeys keys = new SuppressionBuffer.Keys(spec.name());
-                return open(definition, keys, storage, bytes, new SuppressionBuffer<>(spec));
+                yield open(definition, keys, storage, bytes, new SuppressionBuffer<>(spec));
             }
-
-            @Override
-            public <K, V> OpenStore versioned(VersionedStoreSpec<K, V> spec) {
+            case VersionedStoreSpec<?, ?> spec -> {
                 BuiltInVersionedStore supplier = VersionedStore.settings(spec);
                 CommittedStorage storage = storage(
                         definition,
@@ -239,17 +230,15 @@ final class StoreAssembly {
                         empty -> new SuppliedVersions(
                                 directory.open(spec.supplier(), context, true), supplier.historyRetentionMs()));
                 TransactionalStore bytes = bytes(spec.name(), storage);
-                return open(definition, VersionedKeys.in(bytes, supplier), storage, bytes, new VersionedStore<>(spec));
+                yield open(definition, VersionedKeys.in(bytes, supplier), storage, bytes, new VersionedStore<>(spec));
             }
-
-            @Override
-            public <K, V> OpenStore recordBuffer(RecordBufferSpec<K, V> spec) {
+            case RecordBufferSpec<?, ?> spec -> {
                 CommittedStorage storage = persistent();
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 RecordKeys keys = RecordKeys.in(bytes, spec.name());
-                return open(definition, keys, storage, bytes, new WaitingRecords<>(spec));
+                yield open(definition, keys, storage, bytes, new WaitingRecords<>(spec));
             }
-        });
+        };
     }
 
     private TransactionalStore bytes(String name, CommittedStorage storage) {

@@ -14,9 +14,10 @@ import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.view.TaskView;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Publishes the metrics that a store of each type has in Kafka Streams. Confined to the task's thread. */
-final class StoreMetrics implements StoreSpec.Cases<MetricGroup> {
+final class StoreMetrics {
     private final OpenStore store;
     private final StoreMeter meter;
     private final CommittedStore committed;
@@ -41,7 +42,7 @@ final class StoreMetrics implements StoreSpec.Cases<MetricGroup> {
 
     private void publish() {
         StoreSpec<?> spec = store.typed().spec();
-        MetricGroup state = spec.match(this);
+        MetricGroup state = publishOperations(spec);
         meter.publishStorage(state);
         state.gauge("uncommitted-bytes", "The estimated size of uncommitted writes", store.bytes()::uncommittedBytes);
         store.storage().publishMetrics(store.name(), state);
@@ -83,47 +84,21 @@ final class StoreMetrics implements StoreSpec.Cases<MetricGroup> {
         });
     }
 
-    private MetricGroup group(String scope) {
-        return task.child("stream-state-metrics", scope + "-state-id", store.name());
+    private MetricGroup publishOperations(StoreSpec<?> any) {
+        return switch (any) {
+            case KeyValueStoreSpec<?, ?> spec -> group(spec.supplier().metricsScope(), meter::publishKeyValue);
+            case WindowStoreSpec<?, ?> spec -> group(spec.supplier().metricsScope(), meter::publishWindow);
+            case SessionStoreSpec<?, ?> spec -> group(spec.supplier().metricsScope(), meter::publishSession);
+            case VersionedStoreSpec<?, ?> spec -> group(spec.supplier().metricsScope(), meter::publishVersioned);
+            case BufferStoreSpec<?, ?> _ ->
+                group("in-memory-suppression", ((SuppressionBuffer<?, ?>) store.typed())::publishMetrics);
+            case RecordBufferSpec<?, ?> _ -> group("rocksdb-buffer", _ -> {});
+        };
     }
 
-    @Override
-    public <K, V> MetricGroup keyValue(KeyValueStoreSpec<K, V> spec) {
-        MetricGroup state = group(spec.supplier().metricsScope());
-        meter.publishKeyValue(state);
+    private MetricGroup group(String scope, Consumer<MetricGroup> operations) {
+        MetricGroup state = task.child("stream-state-metrics", scope + "-state-id", store.name());
+        operations.accept(state);
         return state;
-    }
-
-    @Override
-    public <K, V> MetricGroup window(WindowStoreSpec<K, V> spec) {
-        MetricGroup state = group(spec.supplier().metricsScope());
-        meter.publishWindow(state);
-        return state;
-    }
-
-    @Override
-    public <K, V> MetricGroup session(SessionStoreSpec<K, V> spec) {
-        MetricGroup state = group(spec.supplier().metricsScope());
-        meter.publishSession(state);
-        return state;
-    }
-
-    @Override
-    public <K, V> MetricGroup versioned(VersionedStoreSpec<K, V> spec) {
-        MetricGroup state = group(spec.supplier().metricsScope());
-        meter.publishVersioned(state);
-        return state;
-    }
-
-    @Override
-    public <K, V> MetricGroup buffer(BufferStoreSpec<K, V> spec) {
-        MetricGroup state = group("in-memory-suppression");
-        ((SuppressionBuffer<?, ?>) store.typed()).publishMetrics(state);
-        return state;
-    }
-
-    @Override
-    public <K, V> MetricGroup recordBuffer(RecordBufferSpec<K, V> spec) {
-        return group("rocksdb-buffer");
     }
 }
