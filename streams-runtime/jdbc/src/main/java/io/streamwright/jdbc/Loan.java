@@ -57,6 +57,9 @@ final class Loan implements AutoCloseable {
         connection.setNetworkTimeout(
                 Runnable::run, (int) TimeUnit.SECONDS.toMillis(timeoutSeconds + NETWORK_GRACE_SECONDS));
         Dialect dialect = known != null ? known : Dialect.of(connection.getMetaData());
+        if (known == null && dialect instanceof SqliteDialect) {
+            connector.checkSqlitePool(connection);
+        }
         connection.setAutoCommit(false);
         var begun = new Session(connection, dialect, timeoutSeconds);
         if (!keepsIsolation) {

@@ -31,7 +31,8 @@ final class FaultyDriver {
     DataSource dataSource() {
         return Reflection.newProxy(DataSource.class, (self, method, arguments) -> switch (method.getName()) {
             case "getConnection" -> faulty(Connection.class, connect());
-            case "getLoginTimeout", "hashCode" -> 0;
+            case "getLoginTimeout" -> 30; // so that a pool that closes waits for the connections that it is opening
+            case "hashCode" -> 0;
             case "equals" -> self == arguments[0];
             case "setLoginTimeout" -> null;
             case "toString" -> "faulty driver";

@@ -1,6 +1,7 @@
 package io.streamwright.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Sets;
 import io.streamwright.testing.LongRuns;
@@ -11,7 +12,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +39,8 @@ final class SeededSinkFaultsTest {
     /** Outnumbers the errors of one attempt in each task. */
     private static final int ERRORS_PER_OUTAGE = 8;
 
+    private static final String IMMEDIATE = "&transaction_mode=immediate";
+
     @TempDir
     private Path directory;
 
@@ -43,6 +48,9 @@ final class SeededSinkFaultsTest {
     private FaultyDatabase database;
     private FaultyDriver driver;
     private SinkTrial trial;
+
+    /** Whether the pool's connections hold the lock of the SQLite file even while they are idle. */
+    private boolean poolLocksFile;
 
     private enum Fault {
         /** The database commits, and the sink gets an error. */
@@ -83,11 +91,16 @@ final class SeededSinkFaultsTest {
         List<Object> events = new ArrayList<>(List.of(setup));
         database = new FaultyDatabase(product, directory);
         try (FaultyDatabase _ = database) {
-            String url = url(product, setup);
+            String url = url(product);
             events.add(url.replaceFirst("user=.*password=[^&]*", ""));
             driver = new FaultyDriver(url);
+            poolLocksFile = url.endsWith(IMMEDIATE) && setup.poolSize() > 0 && !setup.poolAutoCommits();
             trial = new SinkTrial(driver.dataSource(), setup, random.split(), directory);
             try (SinkTrial _ = trial) {
+                if (poolLocksFile && setup.poolSize() > 1) {
+                    followRefusal();
+                }
+                trial.start();
                 trial.catchUp();
                 for (int count = 0; count < FAULTS_PER_SEED; count++) {
                     Fault fault = draw(product);
@@ -101,11 +114,9 @@ final class SeededSinkFaultsTest {
         }
     }
 
-    /** Without auto-commit, SQLite's driver keeps a transaction open on an idle connection. An immediate one would lock the file. */
-    private String url(Product product, SinkTrial.Setup setup) {
-        String immediate = setup.poolSize() == 0 || setup.poolAutoCommits() ? "&transaction_mode=immediate" : "";
+    private String url(Product product) {
         return switch (product) {
-            case SQLITE -> database.url() + pick("", "&journal_mode=wal", immediate);
+            case SQLITE -> database.url() + pick("", "&journal_mode=wal", IMMEDIATE);
             case POSTGRES -> database.url() + pick("", "&reWriteBatchedInserts=true", "&autosave=always");
             case MARIADB ->
                 pick(
@@ -115,6 +126,15 @@ final class SeededSinkFaultsTest {
                                 database.reconnectingUrl(true))
                         + pick("", "&useServerPrepStmts=true", "&useBulkStmtsForInserts=false");
         };
+    }
+
+    /** No program can use such a pool, as {@link SqlitePoolTest} shows. The records of the refused start must arrive later. */
+    private void followRefusal() {
+        trial.write();
+        assertThatThrownBy(trial::start).hasMessageContaining("Turn the pool's auto-commit on");
+        trial.stop();
+        trial.turnAutoCommitOn();
+        poolLocksFile = false;
     }
 
     /** A crash takes seconds, so it is rare. */
@@ -141,12 +161,12 @@ final class SeededSinkFaultsTest {
                 String method = pick("setAutoCommit", "setNetworkTimeout");
                 await(random.nextBoolean() ? driver.failInsteadOf(method) : driver.failAfter(method));
             }
-            case FULL_DISK -> outlast(database.fill(), ERRORS_PER_OUTAGE);
+            case FULL_DISK -> outlast(outage(database::fill), ERRORS_PER_OUTAGE);
             case REFUSED_WRITES -> {
                 trial.write(); // so that it can begin within a transaction
-                outlast(database.refuseWrites(), ERRORS_PER_OUTAGE);
+                outlast(outage(database::refuseWrites), ERRORS_PER_OUTAGE);
             }
-            case FORBIDDEN_WRITES -> outlast(database.forbidWrites(), isServer ? ERRORS_PER_OUTAGE : 1);
+            case FORBIDDEN_WRITES -> outlast(administer(database::forbidWrites), isServer ? ERRORS_PER_OUTAGE : 1);
             case FAILOVER -> {
                 Runnable promotion = database.replica();
                 trial.write();
@@ -156,7 +176,7 @@ final class SeededSinkFaultsTest {
                     await(database.proxy().failOverAt(request, random.nextInt(1, 10), promotion));
                 } else {
                     trial.write();
-                    promotion.run();
+                    administer(Executors.callable(promotion));
                 }
             }
             case RESTART -> {
@@ -170,6 +190,20 @@ final class SeededSinkFaultsTest {
             }
             case CRASH -> database.crash(trial::write);
         }
+    }
+
+    /** Begins an outage whose end changes the database too. */
+    private AutoCloseable outage(Callable<AutoCloseable> beginning) throws Exception {
+        AutoCloseable outage = administer(beginning);
+        return () -> administer(() -> {
+            outage.close();
+            return true;
+        });
+    }
+
+    /** Changes the database from outside the application. */
+    private <T> T administer(Callable<T> change) throws Exception {
+        return poolLocksFile ? trial.whilePoolIsUnlocked(change) : change.call();
     }
 
     private void await(CompletableFuture<Boolean> fault) {

@@ -18,6 +18,8 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +30,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import javax.sql.DataSource;
@@ -54,6 +57,7 @@ final class SinkTrial implements AutoCloseable {
 
     private DataSource source;
     private StreamsApp app;
+    private boolean poolAutoCommits;
     private int written;
 
     /** How the application reaches the database, and whether it has a mirror besides its statement. */
@@ -65,10 +69,10 @@ final class SinkTrial implements AutoCloseable {
         this.random = random;
         this.directory = directory;
         List.of("in", "out", "dead").forEach(topic -> log.topics().create(new TopicSpec(topic, PARTITIONS, Map.of())));
-        start();
+        poolAutoCommits = setup.poolAutoCommits();
     }
 
-    private void start() {
+    void start() {
         source = setup.poolSize() == 0 ? driver : pool();
         Database shared = Database.of(source).withTimeout(setup.timeout());
         Database database = setup.isIndependent() ? shared.withIndependentSinks() : shared;
@@ -102,8 +106,29 @@ final class SinkTrial implements AutoCloseable {
         var pool = new HikariDataSource();
         pool.setDataSource(driver);
         pool.setMaximumPoolSize(setup.poolSize());
-        pool.setAutoCommit(setup.poolAutoCommits());
+        pool.setAutoCommit(poolAutoCommits);
         return pool;
+    }
+
+    /** Takes effect at the next start. */
+    void turnAutoCommitOn() {
+        poolAutoCommits = true;
+    }
+
+    /** Makes the pool's only connection release the lock of an SQLite file while an action runs. */
+    <T> T whilePoolIsUnlocked(Callable<T> action) throws Exception {
+        var pool = (HikariDataSource) source;
+        try (Connection borrowed = pool.getConnection()) {
+            Connection physical = borrowed.unwrap(Connection.class);
+            physical.setAutoCommit(true);
+            T result = action.call();
+            try {
+                physical.setAutoCommit(false);
+            } catch (SQLException _) { // the action has kept the lock
+                pool.evictConnection(borrowed);
+            }
+            return result;
+        }
     }
 
     void restart() {
@@ -185,7 +210,7 @@ final class SinkTrial implements AutoCloseable {
         return records;
     }
 
-    private void stop() {
+    void stop() {
         app.close();
         if (source instanceof HikariDataSource pool) {
             pool.close();
