@@ -29,7 +29,8 @@ public interface TransactionalSink<K extends @Nullable Object, V extends @Nullab
      * and waits a few seconds for it. By default it checks nothing.
      *
      * <p>An exception of the category {@link io.streamwright.errors.ErrorCategory#INVALID_CONFIGURATION} fails that start, while
-     * other instances keep running. Any other is left to the tasks that open the sink.
+     * other instances keep running. Any other is left to the tasks that open the sink. If they meet that category before the
+     * instance has written a record to the sink, they stop no other instance either.
      */
     default void check() {}
 

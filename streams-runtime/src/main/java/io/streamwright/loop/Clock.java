@@ -1,6 +1,9 @@
 package io.streamwright.loop;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.InterruptException;
 
 /** A source of time. Thread-safe. */
 public interface Clock {
@@ -19,6 +22,21 @@ public interface Clock {
     /** Blocks the calling thread for a time, as {@link Pause#forMs} does. */
     default void sleep(long durationMs) {
         Pause.forMs(durationMs);
+    }
+
+    /**
+     * Blocks the calling thread until an event has completed in any way, for at most a time.
+     *
+     * @throws InterruptException if the thread is interrupted; the interrupt status stays set
+     */
+    default void await(CompletableFuture<?> event, long maxMs) {
+        var completed = new CountDownLatch(1);
+        var _ = event.whenComplete((_, _) -> completed.countDown());
+        try {
+            boolean _ = completed.await(maxMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupt) {
+            throw new InterruptException(interrupt);
+        }
     }
 
     /** Returns the system clock. */

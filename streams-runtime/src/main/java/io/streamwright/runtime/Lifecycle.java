@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -45,6 +46,7 @@ final class Lifecycle implements Supervisor {
     private final AtomicLong uncaught = new AtomicLong();
     private final Cleanup cleanup;
     private final Termination termination = new Termination(this::isNeeded);
+    private final CompletableFuture<Boolean> shutdownBegun = new CompletableFuture<>();
     private final Queue<Change> changes = new ArrayDeque<>();
     private final Set<String> notReady = new HashSet<>();
     private final Set<String> threads = new HashSet<>();
@@ -187,6 +189,11 @@ final class Lifecycle implements Supervisor {
     }
 
     @Override
+    public CompletableFuture<?> shutdownBegun() {
+        return shutdownBegun;
+    }
+
+    @Override
     public boolean isPaused() {
         return board.orders().isPausedByUser();
     }
@@ -260,6 +267,10 @@ final class Lifecycle implements Supervisor {
         noteIfStarting(cause); // first, since start() waits for the count
         uncaught.incrementAndGet();
         StreamThreadExceptionResponse response = callHandler(cause);
+        if (response == StreamThreadExceptionResponse.SHUTDOWN_APPLICATION
+                && Causes.of(cause, TransactionFailedException.class).anyMatch(TransactionFailedException::isLocal)) {
+            response = StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        }
         board.errors().uncaught(cause, response);
         if (response == StreamThreadExceptionResponse.REPLACE_THREAD) {
             return true;
@@ -376,6 +387,7 @@ final class Lifecycle implements Supervisor {
                 return;
             }
         }
+        shutdownBegun.complete(true);
         announce(next, old, cause == null ? "close" : "failure: " + Causes.message(cause), this::deliver);
         Optional.ofNullable(app).ifPresent(RunningApp::requestClose);
         if (hasNoThreads) { // all workers were removed, and the caller may not have time to wait

@@ -5,6 +5,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.topology.SinkDefinition;
+import io.streamwright.transaction.TransactionFailedException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * The step of an {@link InstanceStart} that checks the transactional sinks.
  *
  * <p><b>Rule: only a proven mismatch fails the start.</b> A sink that is unreachable, or does not respond in time, is left to its own
- * tasks, which report that and retry.
+ * tasks, which report that and retry. A mismatch that they find later {@linkplain TransactionFailedException#isLocal stops no other
+ * instance} either.
  *
  * @param calls runs the checks, all at once
  */
@@ -25,7 +27,6 @@ record SinkChecks(AppServices services, Executor calls) {
     private static final Logger LOG = LoggerFactory.getLogger(RunningApp.class); // the documented logger of a start
 
     private static final long WAIT_MS = 5_000;
-    private static final long POLL_MS = 5;
 
     /**
      * Checks all sinks. {@code close()} ends the wait.
@@ -37,11 +38,8 @@ record SinkChecks(AppServices services, Executor calls) {
         services.topology().transactionalSinks().forEach(sink -> checks.put(sink.name(), begin(sink)));
         long untilMs = services.clock().monotonicMs() + WAIT_MS;
         checks.forEach((sink, check) -> {
-            while (!check.isDone()
-                    && services.clock().monotonicMs() < untilMs
-                    && services.supervisor().isActive()) {
-                services.clock().sleep(POLL_MS);
-            }
+            var end = CompletableFuture.anyOf(check, services.supervisor().shutdownBegun());
+            services.clock().await(end, untilMs - services.clock().monotonicMs());
             if (!check.isDone()) {
                 LOG.warn("the instance starts before sink {} has responded", sink);
             } else if (check.state() == Future.State.FAILED) {

@@ -13,6 +13,7 @@ public final class LogCallFailedException extends RuntimeException {
     private final LogCall call;
     private final RuntimeException failure;
     private transient @Nullable Object unit;
+    private boolean isOfUnwrittenSink;
 
     LogCallFailedException(LogCall call, RuntimeException failure) {
         super(failure);
@@ -72,8 +73,14 @@ public final class LogCallFailedException extends RuntimeException {
         return this;
     }
 
+    /** Notes that this instance has not written a record to the failing sink yet, and returns the exception. */
+    public LogCallFailedException ofUnwrittenSink() {
+        isOfUnwrittenSink = true;
+        return this;
+    }
+
     TransactionError error() {
-        return new TransactionError(failure, call, unit);
+        return new TransactionError(failure, call, unit, isOfUnwrittenSink);
     }
 
     /** Returns the wrapped exception. */

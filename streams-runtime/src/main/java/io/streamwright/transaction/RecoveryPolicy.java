@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A record has kept aborting for {@code task.timeout.ms} under responses that have no limit. It may then be poison.
  * </ul>
  *
+ * <p>A {@linkplain TransactionFailedException#isLocal local} failure stops only this instance, also if the response is to stop all.
+ *
  * <p>Confined to the task's worker.
  */
 final class RecoveryPolicy {
@@ -233,7 +235,9 @@ final class RecoveryPolicy {
         return response;
     }
 
-    private Recovery stop(Action action, Failure failure, String more) {
+    private Recovery stop(Action wanted, Failure failure, String more) {
+        boolean isLocal = failure.category == ErrorCategory.INVALID_CONFIGURATION && failure.error.isOfUnwrittenSink();
+        Action action = isLocal ? Action.SHUTDOWN_CLIENT : wanted;
         Throwable error = failure.error.cause();
         String tries = failure.attempt > 1
                 ? "; it came back " + failure.attempt
@@ -247,7 +251,7 @@ final class RecoveryPolicy {
                 failure.atMs + backoffMs(),
                 false,
                 new TransactionFailedException(
-                        message, failure.category, action == Action.SHUTDOWN_APPLICATION, error));
+                        message, failure.category, action == Action.SHUTDOWN_APPLICATION, isLocal, error));
     }
 
     /** Resets the failure counts and the task timeout after a commit. */

@@ -17,15 +17,17 @@ public final class TransactionError {
     private final Throwable cause;
     private final LogCall call;
     private final @Nullable Object unit;
+    private final boolean isOfUnwrittenSink;
 
     TransactionError(Throwable cause, LogCall call) {
-        this(cause, call, null);
+        this(cause, call, null, false);
     }
 
-    TransactionError(Throwable cause, LogCall call, @Nullable Object unit) {
+    TransactionError(Throwable cause, LogCall call, @Nullable Object unit, boolean isOfUnwrittenSink) {
         this.cause = cause;
         this.call = call;
         this.unit = unit;
+        this.isOfUnwrittenSink = isOfUnwrittenSink;
     }
 
     public Throwable cause() {
@@ -39,6 +41,11 @@ public final class TransactionError {
     /** Returns the id of the innermost unit of work that the error has ended; empty for an error of the commit. */
     public Optional<Object> unit() {
         return Optional.ofNullable(unit);
+    }
+
+    /** Returns whether it concerns a sink to which this instance has not written a record yet. */
+    boolean isOfUnwrittenSink() {
+        return isOfUnwrittenSink;
     }
 
     /** Returns false if user code has thrown the error. */

@@ -8,11 +8,14 @@ public final class TransactionFailedException extends RuntimeException {
 
     private final ErrorCategory category;
     private final boolean forApplication;
+    private final boolean isLocal;
 
-    TransactionFailedException(String message, ErrorCategory category, boolean forApplication, Throwable cause) {
+    TransactionFailedException(
+            String message, ErrorCategory category, boolean forApplication, boolean isLocal, Throwable cause) {
         super(message, cause);
         this.category = category;
         this.forApplication = forApplication;
+        this.isLocal = isLocal;
     }
 
     /** Returns the category of the cause. */
@@ -23,5 +26,15 @@ public final class TransactionFailedException extends RuntimeException {
     /** Returns whether all instances should shut down, rather than only this one. */
     public boolean isForApplication() {
         return forApplication;
+    }
+
+    /**
+     * Returns whether no handler may stop other instances for this failure.
+     *
+     * <p><b>Rule: a sink's mismatch is the instance's own until the instance has written to that sink.</b> Until then it may lie in the
+     * instance's code or settings, which the others need not share. If they do, each finds it when it gets the task.
+     */
+    public boolean isLocal() {
+        return isLocal;
     }
 }

@@ -8,15 +8,26 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.errors.TransactionErrorContext;
+import io.streamwright.errors.TransactionErrorHandler;
+import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.kstream.KStream;
+import io.streamwright.processor.api.Record;
+import io.streamwright.sink.SinkPosition;
 import io.streamwright.sink.SinkWriter;
 import io.streamwright.sink.TransactionalSink;
 import io.streamwright.testing.InMemorySink;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sink or topic that does not fit a new instance fails only that instance's start. */
+/** A sink or topic that does not fit a new instance fails only that instance. */
 final class StartMismatchTest extends SharedGroupFixture {
     private final InMemorySink<String, String> table = new InMemorySink<>();
 
@@ -27,6 +38,56 @@ final class StartMismatchTest extends SharedGroupFixture {
         };
 
         assertOnlyTheNewInstanceFails(writing(id + "-out", mismatch), "the table lacks column note");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sinkIsUnreachableAtTheStartAndThenDoesNotFit_onlyTheNewInstanceFails(boolean hasUncaughtHandler)
+            throws InterruptedException {
+        StreamsApp first = prepare(writing(id + "-out", () -> {}), "first");
+        first.start();
+        awaitShare(first, 2 * PARTITIONS);
+        var category = new AtomicReference<>(ErrorCategory.PRODUCER_RETRIABLE);
+        Runnable access = () -> {
+            throw category.get().exception("the table lacks column note", null);
+        };
+        StreamsApp second = prepareStoppingAll(writing(id + "-out", access), "second");
+        if (hasUncaughtHandler) {
+            second.setUncaughtExceptionHandler(_ -> StreamThreadExceptionResponse.SHUTDOWN_APPLICATION);
+        }
+        second.start();
+
+        category.set(ErrorCategory.INVALID_CONFIGURATION);
+
+        await().atMost(AppHarness.LONG).until(second::state, StreamsApp.State.ERROR::equals);
+        assertThat(second.failure().orElseThrow()).hasMessageContaining("the table lacks column note");
+        awaitShare(first, 2 * PARTITIONS);
+        write();
+        awaitCaughtUp(first);
+        assertThat(table.records()).hasSameSizeAs(KEYS);
+    }
+
+    @Test
+    void sinkStopsFittingAnInstanceThatHasWrittenToIt_handlerStopsAll() throws InterruptedException {
+        StreamsApp first = prepare(writing(id + "-out", () -> {}), "first");
+        var fits = new AtomicBoolean(true);
+        Runnable access = () -> {
+            if (!fits.get()) {
+                throw ErrorCategory.INVALID_CONFIGURATION.exception("the table was dropped", null);
+            }
+        };
+        StreamsApp second = prepareStoppingAll(writing(id + "-out", access), "second");
+        second.start();
+        write();
+        awaitCaughtUp(second);
+        first.start();
+        awaitShare(first, PARTITIONS);
+
+        fits.set(false);
+        write();
+
+        await().atMost(AppHarness.LONG).until(first::state, StreamsApp.State.ERROR::equals);
+        assertThat(first.failure().orElseThrow()).hasMessageContaining("the table was dropped");
     }
 
     @Test
@@ -82,6 +143,10 @@ final class StartMismatchTest extends SharedGroupFixture {
         assertThat(table.records()).hasSameSizeAs(KEYS);
     }
 
+    private StreamsApp prepareStoppingAll(Topology topology, String instance) {
+        return prepare(topology, instance, "transaction.error.handler", StopsAll.class.getName());
+    }
+
     /** Returns a topology whose sink runs {@code access} whenever it would ask its database. */
     private Topology writing(String output, Runnable access) {
         var builder = new StreamsBuilder();
@@ -96,9 +161,31 @@ final class StartMismatchTest extends SharedGroupFixture {
             @Override
             public SinkWriter<String, String> open(TopicPartition partition) {
                 access.run();
-                return table.open(partition);
+                SinkWriter<String, String> writer = table.open(partition);
+                return new SinkWriter<>() {
+                    @Override
+                    public Optional<SinkPosition> position() {
+                        return writer.position();
+                    }
+
+                    @Override
+                    public void write(List<Record<String, String>> records, SinkPosition next) {
+                        access.run();
+                        writer.write(records, next);
+                    }
+                };
             }
         });
         return builder.build();
+    }
+
+    /** Responds to an invalid configuration as the handler of the README does. */
+    public static final class StopsAll implements TransactionErrorHandler {
+        @Override
+        public TransactionErrorResponse handle(TransactionErrorContext context) {
+            return context.category() == ErrorCategory.INVALID_CONFIGURATION
+                    ? TransactionErrorResponse.shutdownApplication()
+                    : TransactionErrorResponse.reinitialize();
+        }
     }
 }

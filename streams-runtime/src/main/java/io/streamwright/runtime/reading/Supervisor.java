@@ -1,6 +1,7 @@
 package io.streamwright.runtime.reading;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,11 @@ public interface Supervisor {
     /** Returns whether the application is running or rebalancing. */
     default boolean isActive() {
         return true;
+    }
+
+    /** Returns a future that completes when the shutdown begins. */
+    default CompletableFuture<?> shutdownBegun() {
+        return new CompletableFuture<>();
     }
 
     /** Returns whether the user has paused the application. */

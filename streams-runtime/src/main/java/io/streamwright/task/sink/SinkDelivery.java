@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -61,7 +62,7 @@ public final class SinkDelivery implements OperatorWork {
     private final SinkTopic topic;
     private final Map<String, SinkRecords<?, ?>> records;
     private final StartPositions starts;
-    private final EarlierTopics earlier;
+    private final Shared shared;
     private final TaskSink task;
     private final Services services;
     private final InputQueue queue;
@@ -107,14 +108,14 @@ public final class SinkDelivery implements OperatorWork {
         this.partition = queue.partition();
         this.startOffset = queue.consumedOffset();
         this.starts = new StartPositions(topic, partition, startOffset, services::acceptsChangeOf);
-        Shared shared = services.shared(
+        this.shared = services.shared(
                 Shared.class,
                 () -> new Shared(
                         new SinkCalls(
                                 services.blockingCalls(),
                                 topic.sinks().get(0).sink().concurrency()),
-                        new EarlierTopics(topic, partition.topic())));
-        this.earlier = shared.earlier();
+                        new EarlierTopics(topic, partition.topic()),
+                        ConcurrentHashMap.newKeySet()));
         this.session = new SinkSession(shared.calls(), topic, partition);
         task.attach(this);
         await(session.open(), this::lookUpTopic);
@@ -210,7 +211,7 @@ public final class SinkDelivery implements OperatorWork {
 
     private void checkEarlierTopics() {
         await(
-                earlier.endOffsets(task.lookups()),
+                shared.earlier().endOffsets(task.lookups()),
                 ends -> await(
                         ends.isEmpty() ? CompletableFuture.completedFuture(true) : session.hasWritten(ends),
                         isWritten -> {
@@ -341,6 +342,15 @@ public final class SinkDelivery implements OperatorWork {
         if (first != null && (first.failure() != null || rejection != null)) {
             return new Step(first.raw().offset(), first.raw().timestamp(), first.raw(), null, () -> skip(first), null);
         }
+        try {
+            advance();
+        } catch (LogCallFailedException e) {
+            throw shared.writtenSinks().containsAll(records.keySet()) ? e : e.ofUnwrittenSink();
+        }
+        return untilDueMs() == 0 ? poll() : null;
+    }
+
+    private void advance() {
         if (call != null) {
             Runnable outcome = call.join();
             call = null;
@@ -352,7 +362,6 @@ public final class SinkDelivery implements OperatorWork {
         } else {
             writeBatch();
         }
-        return untilDueMs() == 0 ? poll() : null;
     }
 
     private void writeBatch() {
@@ -399,6 +408,7 @@ public final class SinkDelivery implements OperatorWork {
                     task.retention().confirm(written.offset());
                     lastSettled = last;
                     unwritten.written(batch.size());
+                    noteWritten(toWrite);
                 },
                 failure -> {
                     if (toWrite.isEmpty() || !(failure instanceof RecordRejectedBySinkException rejected)) {
@@ -407,6 +417,12 @@ public final class SinkDelivery implements OperatorWork {
                     unwritten.rejected(batch.size());
                     rejection = batch.size() == 1 ? rejected : null;
                 });
+    }
+
+    private void noteWritten(List<Entry> written) {
+        if (shared.writtenSinks().size() < records.size()) {
+            written.forEach(entry -> shared.writtenSinks().add(entry.sink()));
+        }
     }
 
     /** Refuses to drop the unwritten records of a sink that has left the shared topic. */
@@ -496,8 +512,12 @@ public final class SinkDelivery implements OperatorWork {
         WRITING
     }
 
-    /** The state that all tasks of the topic in one instance share. */
-    private record Shared(SinkCalls calls, EarlierTopics earlier) {}
+    /**
+     * The state that all tasks of the topic in one instance share.
+     *
+     * @param writtenSinks the names of the sinks to which they have written a record
+     */
+    private record Shared(SinkCalls calls, EarlierTopics earlier, Set<String> writtenSinks) {}
 
     /** What a delivery needs from its processor node. */
     public interface Services extends OperatorWork.Host {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -93,6 +94,12 @@ public final class Timeline implements Clock {
     public void sleep(long durationMs) {
         long endMs = elapsedMs + durationMs;
         SimulatedThread.await(() -> elapsedMs >= endMs);
+    }
+
+    @Override
+    public void await(CompletableFuture<?> event, long maxMs) {
+        long endMs = elapsedMs + maxMs;
+        SimulatedThread.await(() -> event.isDone() || elapsedMs >= endMs);
     }
 
     private record Action(long timeMs, long number, Runnable action) {}
