@@ -29,7 +29,8 @@ public interface SinkWriter<K extends @Nullable Object, V extends @Nullable Obje
      *
      * @param records may be empty, if only the position has moved or an idle task checks that it still holds
      * @throws RecordRejectedBySinkException if the content of a record is at fault. Nothing was changed, and the writer
-     *     gets smaller batches until the record is found
+     *     gets smaller batches until the record is found. A sink that cannot tell whether a single record is at fault
+     *     throws a retriable exception with this one as its cause, and gets that record again with those that follow it
      */
     void write(List<Record<K, V>> records, SinkPosition next);
 

@@ -130,6 +130,13 @@ interface Dialect {
         return "1 = 1";
     }
 
+    /**
+     * Meets the refusals that a trial would escape: those of a commit, and of work that only some rows need.
+     *
+     * @param partition whose position the transaction has moved
+     */
+    default void completeTrial(Session session, TopicPartition partition) throws SQLException {}
+
     /** Rolls back a transaction that has failed. */
     default void rollBack(Session session) throws SQLException {
         session.connection().rollback();

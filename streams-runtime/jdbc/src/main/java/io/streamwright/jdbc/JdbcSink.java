@@ -1,12 +1,14 @@
 package io.streamwright.jdbc;
 
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
+import io.streamwright.processor.api.Record;
 import io.streamwright.sink.SinkSystem;
 import io.streamwright.sink.SinkWriter;
 import io.streamwright.sink.TransactionalSink;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,9 @@ final class JdbcSink<K extends @Nullable Object, V extends @Nullable Object> imp
     private final Target<K, V> target;
     private final int concurrency;
     private final Optional<SinkSystem> system;
+
+    /** The latest of the {@link Controls} that the target has accepted from any writer. */
+    private final AtomicReference<@Nullable Record<K, V>> accepted = new AtomicReference<>();
 
     /** Null until the target has been checked. Guarded by this sink. */
     private Target.@Nullable Batches<K, V> prepared;
@@ -48,7 +53,8 @@ final class JdbcSink<K extends @Nullable Object, V extends @Nullable Object> imp
 
     @Override
     public SinkWriter<K, V> open(TopicPartition partition) {
-        return withPrepared((batches, revision) -> new JdbcWriter<>(transactions, batches, positions.claim(partition)));
+        return withPrepared(
+                (batches, revision) -> new JdbcWriter<>(transactions, batches, positions.claim(partition), accepted));
     }
 
     @Override

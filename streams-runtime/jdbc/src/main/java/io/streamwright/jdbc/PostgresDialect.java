@@ -143,6 +143,16 @@ final class PostgresDialect implements Dialect {
                 session.timeoutSeconds() + "s");
     }
 
+    /** A row that two transactions lock needs a MultiXact id, of which a server can run out. A subtransaction counts as a second one. */
+    @Override
+    public void completeTrial(Session session, TopicPartition partition) throws SQLException {
+        session.update("SET CONSTRAINTS ALL IMMEDIATE");
+        String position = "SELECT 1 FROM " + Positions.TABLE + " WHERE " + Positions.OF_PARTITION;
+        session.query(position + " FOR KEY SHARE", _ -> 1, partition.topic(), partition.partition());
+        session.update("SAVEPOINT streamwright");
+        session.query(position + " FOR UPDATE", _ -> 1, partition.topic(), partition.partition());
+    }
+
     /**
      * A client that stops in the middle of a batch counts as active, so no timeout of the server ends it. The version of the
      * row names the transaction that has locked it. A role may end its own sessions.

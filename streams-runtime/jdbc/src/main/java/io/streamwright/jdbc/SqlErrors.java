@@ -18,11 +18,15 @@ final class SqlErrors {
     /** SQLite's codes are below 30, and those of MariaDB and MySQL above 1000. PostgreSQL has none. */
     private static final Map<String, Kind> KINDS = new HashMap<>();
 
+    private static final int SQLITE_ERROR = 1;
     private static final int SQLITE_CANTOPEN = 14;
+    private static final int SQLITE_CONSTRAINT = 19;
 
     static {
         // Busy, out of memory, disk or connections, or too slow. None of these ends the application.
-        add(Kind.UNAVAILABLE, "08001 53 55P03 57014 57P03 58030");
+        add(Kind.UNAVAILABLE, "08001 53 57014 57P03");
+        // The server's own state, such as a table that is locked, read-only or damaged.
+        add(Kind.UNAVAILABLE, "55 58 HY XX");
         add(Kind.UNAVAILABLE, "#5 #6 #7 #9 #10 #13 #15");
         add(Kind.UNAVAILABLE, "#1021 #1030 #1037 #1040 #1041 #1114 #1203 #1205 #1226 #1317 #1969 #3024 #3572");
         add(Kind.UNAVAILABLE, "2200H #167"); // a sequence or an AUTO_INCREMENT column has no number left
@@ -33,11 +37,11 @@ final class SqlErrors {
         add(Kind.NO_COLUMN, "42703 42S22");
         add(Kind.NO_GRANT, "42501 #1044 #1142 #1143");
         add(Kind.NO_UNIQUE_KEY, "42P10");
-        add(Kind.SYNTAX, "42601 #1064");
+        add(Kind.SYNTAX, "21S01 42601 #1052 #1064");
         // Every record would meet these. 22023 is a parameter that is not set, and 1364 a column without a default.
-        add(Kind.MISCONFIGURED, "07 08004 0A 22023 28 3D 42 S1009 #1 #8 #11 #14 #23 #25 #26 #1364");
-        // Bad values, constraints, and errors that a trigger raises.
-        add(Kind.BAD_RECORD, "21 22 23 27 44 45 54000 P0 #18 #19 #20 #1153 #1265 #1267 #1366 #3819");
+        add(Kind.MISCONFIGURED, "07 08004 0A 22023 28 3D 42 S1009 #1 #8 #11 #14 #23 #25 #26 #1130 #1364");
+        add(Kind.BAD_VALUE, "22 23 44 #18 #19 #20 #1153 #1265 #1366 #3819");
+        add(Kind.REFUSED, "21 27 45 54000 P0 #1267");
     }
 
     private SqlErrors() {}
@@ -59,7 +63,12 @@ final class SqlErrors {
             Kind kind = known.orElse(connecting.isTemporary() ? Kind.UNAVAILABLE : Kind.MISCONFIGURED);
             return kind == Kind.CONNECTION_LOST ? Kind.UNAVAILABLE : kind;
         }
-        return known.map(kind -> error.getErrorCode() == 1 ? ofSqlite(String.valueOf(error.getMessage())) : kind)
+        String message = String.valueOf(error.getMessage());
+        return known.map(kind -> switch (error.getErrorCode()) {
+                    case SQLITE_ERROR -> ofSqlite(message);
+                    case SQLITE_CONSTRAINT -> message.startsWith("[SQLITE_CONSTRAINT_TRIGGER]") ? Kind.REFUSED : kind;
+                    default -> kind;
+                })
                 .orElse(error instanceof SQLTimeoutException ? Kind.UNAVAILABLE : Kind.CONNECTION_LOST);
     }
 
@@ -112,13 +121,19 @@ final class SqlErrors {
         NO_UNIQUE_KEY(ErrorCategory.INVALID_CONFIGURATION),
         SYNTAX(ErrorCategory.INVALID_CONFIGURATION),
         MISCONFIGURED(ErrorCategory.INVALID_CONFIGURATION),
-        /** A record may be at fault. Unless {@link JdbcWriter} shows that, the database refuses writes for now. */
-        BAD_RECORD(ErrorCategory.PRODUCER_RETRIABLE);
+        /** A value violates a type or a constraint. Only {@link JdbcWriter} can tell that it is a record's. */
+        BAD_VALUE(ErrorCategory.PRODUCER_RETRIABLE),
+        /** An error of a trigger or a limit, which one record can cause as well as the state of the table. */
+        REFUSED(ErrorCategory.PRODUCER_RETRIABLE);
 
         private final ErrorCategory category;
 
         Kind(ErrorCategory category) {
             this.category = category;
+        }
+
+        boolean mayBeOfRecord() {
+            return this == BAD_VALUE || this == REFUSED;
         }
 
         boolean isConfiguration() {

@@ -32,12 +32,7 @@ final class Transactions {
 
     /** Runs work and commits it. After an exception of the commit itself, the outcome may be unknown. */
     <T> T commit(Work<T> work) throws SQLException {
-        return commit(false, work);
-    }
-
-    /** As {@link #commit(Work)}. Only work with a user's statement needs to keep the connection's isolation level. */
-    <T> T commit(boolean keepsIsolation, Work<T> work) throws SQLException {
-        return run(keepsIsolation, session -> {
+        return run(false, session -> {
             T result = work.run(session);
             session.connection().commit();
             return result;
@@ -53,7 +48,8 @@ final class Transactions {
         });
     }
 
-    private <T> T run(boolean keepsIsolation, Work<T> work) throws SQLException {
+    /** Runs work that commits or rolls back by itself. Only a user's statement needs to keep the connection's isolation level. */
+    <T> T run(boolean keepsIsolation, Work<T> work) throws SQLException {
         Dialect known = dialect;
         int needed = known != null && known.hasOneWriter() ? connections : 1;
         permits.acquireUninterruptibly(needed);

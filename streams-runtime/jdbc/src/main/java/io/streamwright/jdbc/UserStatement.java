@@ -71,7 +71,8 @@ record UserStatement<K extends @Nullable Object, V extends @Nullable Object>(Str
                         + transactions.rollBack(session -> session.dialect().grant(session, PRIVILEGES, table))
                         + ";";
             case SYNTAX -> "Correct the statement.";
-            case MISCONFIGURED, BAD_RECORD -> ""; // may be due to the parameters, which are null and have no types
+            case MISCONFIGURED, BAD_VALUE, REFUSED ->
+                ""; // may be due to the parameters, which are null and have no types
             case UNAVAILABLE, READ_ONLY, CONFLICT, CONNECTION_LOST -> throw error;
         };
         if (!remedy.isEmpty()) {

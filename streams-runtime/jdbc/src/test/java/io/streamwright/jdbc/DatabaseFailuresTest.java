@@ -18,12 +18,15 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.sink.TransactionalSink;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +94,68 @@ final class DatabaseFailuresTest {
 
         assertThat(read("dead")).containsExactly("far too long a value");
         assertThat(sql.query("SELECT count(*), count(DISTINCT v) FROM t")).containsExactly("9999|9999");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void tableRefusesAllRows_alsoAfterARestart_noRecordIsSkipped(Product product) throws Exception {
+        Sql sql = product.create(directory);
+        sql.execute(TABLE);
+        try (StreamsApp app = start(insert(Database.of(sql.url())))) {
+            write(8);
+            assertEachRecordOnce(app, sql);
+            refuse(product, sql, "1 = 1");
+            write(8);
+            awaitRefusal(app);
+        }
+
+        try (StreamsApp app = start(insert(Database.of(sql.url())))) {
+            awaitRefusal(app);
+            sql.execute(product == Product.SQLITE ? "PRAGMA busy_timeout = 60000" : "SELECT 1", dropTrigger(product));
+
+            assertEachRecordOnce(app, sql);
+        }
+    }
+
+    /** The table has accepted no record yet, and the first ones are bad. */
+    @ParameterizedTest
+    @EnumSource
+    void triggerRefusesSomeRows_thoseAreTheOnlyDeadLetters(Product product) throws Exception {
+        Sql sql = product.create(directory);
+        sql.execute(TABLE);
+        refuse(product, sql, "new.v = 'bad'");
+        write(Collections.nCopies(12, "bad"));
+        write(1);
+
+        try (StreamsApp app = start(insert(Database.of(sql.url())))) {
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            write(List.of("bad"));
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+        }
+
+        assertThat(read("dead")).hasSize(13).containsOnly("bad");
+        assertThat(sql.query("SELECT v FROM t")).containsExactly("12");
+    }
+
+    @Test
+    void binderCannotReachAService_noRecordIsSkipped() throws Exception {
+        Sql sql = Product.SQLITE.create(directory);
+        sql.execute(TABLE);
+        var isDown = new AtomicBoolean(true);
+        write(8);
+        try (StreamsApp app =
+                start(Database.of(sql.url()).statement("INSERT INTO t (v) VALUES (?)", (row, _, value) -> {
+                    if (isDown.get()) {
+                        throw new UncheckedIOException(new ConnectException("refused"));
+                    }
+                    row.setString(1, value);
+                }))) {
+            awaitRefusal(app);
+
+            isDown.set(false);
+
+            assertEachRecordOnce(app, sql);
+        }
     }
 
     @Test
@@ -319,6 +384,35 @@ final class DatabaseFailuresTest {
         assertThat(sql.query("SELECT count(*) FROM t")).containsExactly("300");
     }
 
+    /** Creates a trigger that refuses rows. PostgreSQL's error is that of its guards against wraparound. */
+    private static void refuse(Product product, Sql sql, String condition) {
+        String trigger = "CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW ";
+        switch (product) {
+            case POSTGRES ->
+                sql.execute(
+                        "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF " + condition
+                                + " THEN RAISE program_limit_exceeded USING message = 'refused'; END IF; RETURN new; END $$",
+                        trigger + "EXECUTE FUNCTION f()");
+            case MARIADB ->
+                sql.execute(trigger + "IF " + condition
+                        + " THEN SIGNAL SQLSTATE '45000' SET message_text = 'refused'; END IF");
+            case SQLITE ->
+                sql.execute(
+                        "PRAGMA busy_timeout = 60000",
+                        trigger + "WHEN " + condition + " BEGIN SELECT RAISE(ROLLBACK, 'refused'); END");
+        }
+    }
+
+    private static String dropTrigger(Product product) {
+        return "DROP TRIGGER g" + (product == Product.POSTGRES ? " ON t" : "");
+    }
+
+    private void awaitRefusal(StreamsApp app) {
+        await().atMost(LONG)
+                .until(() -> !read("dead").isEmpty() || hasError(app, ErrorCategory.PRODUCER_RETRIABLE, "refused", 3));
+        assertThat(read("dead")).isEmpty();
+    }
+
     private void assertRefused(Sql sql, String message) {
         try (StreamsApp app = start(insert(Database.of(sql.url())))) {
             await().atMost(LONG).until(app::state, StreamsApp.State.ERROR::equals);
@@ -339,11 +433,14 @@ final class DatabaseFailuresTest {
     }
 
     private static void awaitError(StreamsApp app, ErrorCategory category, String text, int attempt) {
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(app.status().errors())
-                        .anyMatch(error -> error.category().equals(Optional.of(category))
-                                && error.message().contains(text)
-                                && error.attempt() >= attempt));
+        await().atMost(LONG).until(() -> app.status().errors(), _ -> hasError(app, category, text, attempt));
+    }
+
+    private static boolean hasError(StreamsApp app, ErrorCategory category, String text, int attempt) {
+        return app.status().errors().stream()
+                .anyMatch(error -> error.category().equals(Optional.of(category))
+                        && error.message().contains(text)
+                        && error.attempt() >= attempt);
     }
 
     private static TransactionalSink<String, String> insert(Database database) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A database that fails on demand. Its table {@code t} has no key, so that duplicates show, and {@code m} is for a mirror. Both reject
- * a negative {@code n}. A server is reached through a proxy.
+ * a negative {@code n}; on a server, a trigger of {@code t} rejects an even one first. A server is reached through a proxy.
  *
  * <p>SQLite really fills up. On the servers a trigger raises their error for a full disk. A replica that lags is the same database, set
  * back to an earlier state.
@@ -77,6 +77,7 @@ final class FaultyDatabase implements AutoCloseable {
     private List<String> triggers() {
         String refuses = "EXISTS (SELECT 1 FROM trouble WHERE kind = 'refuses')";
         String isFull = "EXISTS (SELECT 1 FROM trouble WHERE kind = 'full')";
+        String refusesRows = "EXISTS (SELECT 1 FROM trouble WHERE kind = 'rows') OR new.n < 0 AND new.n % 2 = 0";
         List<String> statements = new ArrayList<>();
         if (product == Product.POSTGRES) {
             statements.add("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF " + refuses
@@ -90,6 +91,17 @@ final class FaultyDatabase implements AutoCloseable {
                         + " THEN SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114; END IF";
             case SQLITE -> "BEGIN SELECT RAISE(ROLLBACK, 'refused'); END";
         };
+        switch (product) {
+            case POSTGRES -> {
+                statements.add("CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF " + refusesRows
+                        + " THEN RAISE 'refused'; END IF; RETURN new; END $$");
+                statements.add("CREATE TRIGGER of_rows_only BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION g()");
+            }
+            case MARIADB ->
+                statements.add("CREATE TRIGGER of_rows_only BEFORE INSERT ON t FOR EACH ROW IF " + refusesRows
+                        + " THEN SIGNAL SQLSTATE '45000'; END IF");
+            case SQLITE -> {} // it has a trigger only during a refusal
+        }
         statements.add("CREATE TRIGGER of_rows BEFORE INSERT ON t FOR EACH ROW " + body);
         statements.add("CREATE TRIGGER of_positions BEFORE UPDATE ON " + Positions.TABLE + " FOR EACH ROW " + body);
         return statements;
@@ -132,6 +144,15 @@ final class FaultyDatabase implements AutoCloseable {
         // Only for now: with a trigger, a full disk would undo just the statement, and not the transaction.
         sql.execute(triggers().reversed().toArray(String[]::new));
         return () -> sql.execute("DROP TRIGGER of_rows", "DROP TRIGGER of_positions");
+    }
+
+    /** Refuses the rows of {@code t}, but no position, until the result is closed. */
+    AutoCloseable refuseRows() {
+        if (product != Product.SQLITE) {
+            return trouble("rows");
+        }
+        sql.execute("CREATE TRIGGER of_rows_only BEFORE INSERT ON t BEGIN SELECT RAISE(ABORT, 'refused'); END");
+        return () -> sql.execute("DROP TRIGGER of_rows_only");
     }
 
     private AutoCloseable trouble(String kind) {

@@ -31,7 +31,7 @@ final class RelatedSinksTest {
     private static final String COUNTS = "SELECT (SELECT count(*) FROM orders) || ' ' || (SELECT count(*) FROM lines)";
 
     private static final String BLOCK =
-            "CREATE TRIGGER block BEFORE INSERT ON orders BEGIN SELECT RAISE(ABORT, 'blocked'); END";
+            "CREATE TRIGGER block BEFORE INSERT ON orders BEGIN INSERT INTO lines VALUES (NULL, NULL); END";
 
     @TempDir
     private Path directory;
@@ -47,7 +47,7 @@ final class RelatedSinksTest {
     void createTables() throws SQLException {
         shop = new SqliteApp(directory, 3);
         shop.execute("CREATE TABLE orders (id TEXT PRIMARY KEY, state TEXT)");
-        shop.execute("CREATE TABLE lines (id TEXT, order_id TEXT REFERENCES orders)");
+        shop.execute("CREATE TABLE lines (id TEXT NOT NULL, order_id TEXT REFERENCES orders)");
     }
 
     @Test
@@ -78,6 +78,16 @@ final class RelatedSinksTest {
 
         assertThat(shop.query(COUNTS)).containsExactly("600 1200");
         assertThat(shop.query("SELECT DISTINCT state FROM orders")).containsExactly("paid");
+    }
+
+    /** Only a later line can show that the table accepts rows, and it needs its order, which is not written yet. */
+    @Test
+    void triggerRefusesTheFirstLines_theyAreRejected() throws Exception {
+        write(0, 100, "new");
+        shop.execute("CREATE TRIGGER early BEFORE INSERT ON lines WHEN CAST(new.order_id AS INTEGER) < 30"
+                + " BEGIN SELECT RAISE(ABORT, 'too early'); END");
+
+        assertThat(shop.failureOf(this::related)).hasMessageContaining("sink lines rejects");
     }
 
     @Test

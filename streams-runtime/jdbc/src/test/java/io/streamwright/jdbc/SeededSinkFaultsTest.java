@@ -62,6 +62,8 @@ final class SeededSinkFaultsTest {
         FULL_DISK,
         /** All writes fail for a while, with a code that a bad record can cause too. */
         REFUSED_WRITES,
+        /** The same for the rows of one table, while the positions can be written. */
+        REFUSED_ROWS,
         /** A server is read-only for a while, or an SQLite file is locked. */
         FORBIDDEN_WRITES,
         /** A replica that lacks the last commits takes over; on a server, in the middle of a transaction. */
@@ -165,6 +167,10 @@ final class SeededSinkFaultsTest {
             case REFUSED_WRITES -> {
                 trial.write(); // so that it can begin within a transaction
                 outlast(outage(database::refuseWrites), ERRORS_PER_OUTAGE);
+            }
+            case REFUSED_ROWS -> {
+                trial.write();
+                outlast(outage(database::refuseRows), 10 * ERRORS_PER_OUTAGE); // an attempt tries many records
             }
             case FORBIDDEN_WRITES -> outlast(administer(database::forbidWrites), isServer ? ERRORS_PER_OUTAGE : 1);
             case FAILOVER -> {

@@ -111,8 +111,12 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     @Override
     public void rejected(RawInput record, String what, RecordRejectedBySinkException rejection) {
         TopicPartition source = requireNonNull(record.partition());
+        FaultContext at = task.faultContext(node);
+        if (rejection.getCause() instanceof RuntimeException ofUserCode) {
+            faults.classify(at, ofUserCode);
+        }
         faults.rejectedBySink(
-                task.faultContext(node),
+                at,
                 new ProducerRecord<>(
                         source.topic(),
                         source.partition(),

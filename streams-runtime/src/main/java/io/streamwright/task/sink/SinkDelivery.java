@@ -69,7 +69,7 @@ public final class SinkDelivery implements OperatorWork {
     private final TopicPartition partition;
 
     private final SinkSession session;
-    private final Unwritten unwritten = new Unwritten();
+    private final Unwritten unwritten;
 
     /** The offset at which each sink continues in this delivery, by its name. */
     private final Map<String, Long> sinkStarts = new LinkedHashMap<>();
@@ -104,6 +104,7 @@ public final class SinkDelivery implements OperatorWork {
         this.records = Maps.uniqueIndex(sinks, sink -> sink.sink().name());
         this.task = task;
         this.services = services;
+        this.unwritten = new Unwritten(task.isInDoubt());
         this.queue = task.queue();
         this.partition = queue.partition();
         this.startOffset = queue.consumedOffset();
@@ -403,6 +404,7 @@ public final class SinkDelivery implements OperatorWork {
                                 .keySet()),
                         new SinkPosition(nextOffset, last == null ? position.lineage() : lineage.after(last))),
                 written -> {
+                    task.writeEnded(false);
                     position = written;
                     replacesPosition = false;
                     task.retention().confirm(written.offset());
@@ -411,6 +413,7 @@ public final class SinkDelivery implements OperatorWork {
                     noteWritten(toWrite);
                 },
                 failure -> {
+                    task.writeEnded(failure.getCause() instanceof RecordRejectedBySinkException);
                     if (toWrite.isEmpty() || !(failure instanceof RecordRejectedBySinkException rejected)) {
                         throw LogCallFailedException.fromSink(failure);
                     }

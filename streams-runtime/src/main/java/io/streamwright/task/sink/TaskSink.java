@@ -45,6 +45,9 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
     /** The sink's position when the last commit began. It outlasts a rewind, so that each write is progress only once. */
     private long sealedSinkOffset;
 
+    /** Whether the sink could not tell at the last write if a record or the system is at fault. It outlasts a rewind. */
+    private boolean isInDoubt;
+
     private boolean needsCommit;
     private boolean awaitsSealedCommit;
     private boolean sealedWhileStalled;
@@ -138,6 +141,14 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
 
     SkippedRecords skipped() {
         return skipped;
+    }
+
+    boolean isInDoubt() {
+        return isInDoubt;
+    }
+
+    void writeEnded(boolean leavesDoubt) {
+        isInDoubt = leavesDoubt;
     }
 
     /** Notes in the open transaction that the first unwritten record is skipped. */

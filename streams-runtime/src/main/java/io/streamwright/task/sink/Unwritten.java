@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Batches start with one record and double with each success. After an error the task starts over, so a batch that
  * deadlocks or times out is not repeated at its size. A rejected batch is halved until one record is rejected alone.
+ * If the sink cannot tell whether that record is at fault, the task starts over with the largest batch, which shows it other records.
  *
  * <p>Confined to the task's thread.
  */
@@ -21,10 +22,14 @@ final class Unwritten {
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long bytes;
-    private int batchLimit = 1;
+    private int batchLimit;
 
     /** The number of records at the front among which one was rejected; 0 if none was. */
     private int suspects;
+
+    Unwritten(boolean isInDoubt) {
+        batchLimit = isInDoubt ? MAX_BATCH_RECORDS : 1;
+    }
 
     void add(Entry entry) {
         entries.add(entry);
