@@ -23,21 +23,23 @@ final class ConnectFailure extends SQLException {
 
     private final boolean isTemporary;
 
-    ConnectFailure(Exception failure) {
-        this(Throwables.getCausalChain(failure));
+    /** Creates the exception. {@code hasConnected} tells whether the same source has given a connection before. */
+    ConnectFailure(Exception failure, boolean hasConnected) {
+        this(Throwables.getCausalChain(failure), hasConnected);
         setStackTrace(failure.getStackTrace());
     }
 
-    private ConnectFailure(List<Throwable> causes) {
+    private ConnectFailure(List<Throwable> causes, boolean hasConnected) {
         super(
                 "cannot connect: "
                         + causes.stream().map(ConnectFailure::describe).collect(Collectors.joining(", caused by ")),
                 firstSqlError(causes).map(SQLException::getSQLState).orElse(null),
                 firstSqlError(causes).map(SQLException::getErrorCode).orElse(0));
-        this.isTemporary = causes.stream()
-                .anyMatch(cause -> cause instanceof IOException
-                        || cause instanceof SQLTransientException
-                        || cause instanceof SQLRecoverableException);
+        this.isTemporary = hasConnected
+                || causes.stream()
+                        .anyMatch(cause -> cause instanceof IOException
+                                || cause instanceof SQLTransientException
+                                || cause instanceof SQLRecoverableException);
     }
 
     private static String describe(Throwable cause) {
@@ -53,7 +55,7 @@ final class ConnectFailure extends SQLException {
                 .findFirst();
     }
 
-    /** Returns whether the network or a busy pool is among the causes. */
+    /** Returns whether the settings have worked before, or the network or a busy pool is among the causes. */
     boolean isTemporary() {
         return isTemporary;
     }

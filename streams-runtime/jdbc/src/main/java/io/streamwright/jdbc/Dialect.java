@@ -119,6 +119,11 @@ interface Dialect {
         return false;
     }
 
+    /** Commits a transaction that a pool without auto-commit has begun, by a test or a setting that a rollback would undo. */
+    default void settle(Session session) throws SQLException {
+        session.connection().commit();
+    }
+
     /** Lowers the isolation of the next transaction, if the connection's level makes unrelated writers abort each other. */
     default void relaxIsolation(Session session) throws SQLException {}
 

@@ -24,6 +24,7 @@ final class Loan implements AutoCloseable {
     private static final int NETWORK_GRACE_SECONDS = 5;
 
     private final Connector connector;
+    private final @Nullable Dialect known;
     private final Connection connection;
 
     /** Null until the transaction has begun. */
@@ -34,21 +35,34 @@ final class Loan implements AutoCloseable {
     private boolean hasEnded;
     private boolean isReusable = true;
 
-    Loan(Connector connector) throws ConnectFailure {
-        this.connector = connector;
-        try {
-            this.connection = connector.connect();
-        } catch (SQLException | RuntimeException e) {
-            throw new ConnectFailure(e);
-        }
-    }
-
     /**
-     * Begins the transaction.
+     * Borrows a connection.
      *
      * @param known the dialect, if an earlier connection has told it
      */
-    Session begin(@Nullable Dialect known, int timeoutSeconds, boolean keepsIsolation) throws SQLException {
+    Loan(Connector connector, @Nullable Dialect known) throws ConnectFailure {
+        this.connector = connector;
+        this.known = known;
+        try {
+            this.connection = connector.connect();
+        } catch (SQLException | RuntimeException e) {
+            throw new ConnectFailure(e, known != null);
+        }
+    }
+
+    /** Begins the transaction. A connection that is lost meanwhile leaves no unknown outcome, and counts as one that cannot be opened. */
+    Session begin(int timeoutSeconds, boolean keepsIsolation) throws SQLException {
+        try {
+            session = setUp(timeoutSeconds, keepsIsolation);
+            return session;
+        } catch (SQLException e) {
+            throw SqlErrors.kindOf(e) == SqlErrors.Kind.CONNECTION_LOST
+                    ? new SQLException("cannot begin a transaction: " + e.getMessage(), "08001", e)
+                    : e;
+        }
+    }
+
+    private Session setUp(int timeoutSeconds, boolean keepsIsolation) throws SQLException {
         if (physical().isClosed()) { // a driver may report this with any SQLSTATE
             throw new SQLRecoverableException("the pool has lent a closed connection", "08003");
         }
@@ -62,11 +76,13 @@ final class Loan implements AutoCloseable {
         }
         connection.setAutoCommit(false);
         var begun = new Session(connection, dialect, timeoutSeconds);
+        if (!autoCommit) {
+            dialect.settle(begun);
+        }
         if (!keepsIsolation) {
             dialect.relaxIsolation(begun);
         }
         dialect.begin(begun);
-        session = begun;
         return begun;
     }
 

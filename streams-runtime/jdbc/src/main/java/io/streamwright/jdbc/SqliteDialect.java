@@ -131,6 +131,10 @@ final class SqliteDialect implements Dialect {
         return true;
     }
 
+    /** No setting is transactional, and a commit fails if no transaction is open. */
+    @Override
+    public void settle(Session session) {}
+
     /**
      * SQLite rolls back by itself after some errors, such as a full disk. The driver does not notice, and each statement then
      * commits at once. A savepoint begins a transaction unless one is open.

@@ -53,8 +53,8 @@ final class Transactions {
         Dialect known = dialect;
         int needed = known != null && known.hasOneWriter() ? connections : 1;
         permits.acquireUninterruptibly(needed);
-        try (Loan loan = new Loan(connector)) {
-            Session session = loan.begin(known, timeoutSeconds, keepsIsolation);
+        try (Loan loan = new Loan(connector, known)) {
+            Session session = loan.begin(timeoutSeconds, keepsIsolation);
             dialect = session.dialect();
             try {
                 T result = work.run(session);

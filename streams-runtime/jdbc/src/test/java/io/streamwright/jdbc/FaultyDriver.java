@@ -30,7 +30,10 @@ final class FaultyDriver {
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     DataSource dataSource() {
         return Reflection.newProxy(DataSource.class, (self, method, arguments) -> switch (method.getName()) {
-            case "getConnection" -> faulty(Connection.class, connect());
+            case "getConnection" -> {
+                strike(before, method);
+                yield faulty(Connection.class, connect());
+            }
             case "getLoginTimeout" -> 30; // so that a pool that closes waits for the connections that it is opening
             case "hashCode" -> 0;
             case "equals" -> self == arguments[0];
@@ -49,7 +52,7 @@ final class FaultyDriver {
         }
     }
 
-    /** Makes the next call of a connection's or statement's method fail without effect. */
+    /** Makes the next call of a data source's, connection's or statement's method fail without effect. */
     CompletableFuture<Boolean> failInsteadOf(String method) {
         return before.computeIfAbsent(method, _ -> new CompletableFuture<>());
     }

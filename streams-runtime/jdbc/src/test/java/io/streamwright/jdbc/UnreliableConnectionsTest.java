@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
+import io.streamwright.errors.InvalidConfigurationTransactionException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.processor.api.Record;
 import io.streamwright.sink.RecordRejectedBySinkException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A writer whose pool, driver or database loses a transaction, replays it, or answers misleadingly. */
@@ -167,6 +169,86 @@ final class UnreliableConnectionsTest {
         assertThat(rows()).containsExactly("1");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "POSTGRES, RAISE data_corrupted",
+        "POSTGRES, RAISE undefined_file",
+        "POSTGRES, RAISE object_not_in_prerequisite_state",
+        "MARIADB, SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1036",
+        "MARIADB, SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1194"
+    })
+    void tableIsReadOnlyOrDamaged_writeIsRetriable_evenIfOtherRowsPass(Product product, String error) throws Exception {
+        var writer = insert(pooled(product)).open(PARTITION);
+        create(product, "TRIGGER h AFTER INSERT ON t", "IF new.n = 2 THEN " + error + "; END IF");
+        write(writer, 1);
+
+        assertThatThrownBy(() -> write(writer, 2)).isInstanceOf(ProducerRetriableTransactionException.class);
+    }
+
+    @Test
+    void tableRefusesAllRowsAtTheCommit_noRecordIsBlamed() throws Exception {
+        var writer = insert(pooled(Product.POSTGRES)).open(PARTITION);
+        write(writer, 1);
+        create(Product.POSTGRES, "CONSTRAINT TRIGGER h AFTER INSERT ON t INITIALLY DEFERRED", "RAISE 'quota'");
+
+        assertThatThrownBy(() -> write(writer, 2)).isInstanceOf(ProducerRetriableTransactionException.class);
+    }
+
+    @Test
+    void statementNoLongerFitsTheColumns_noRecordIsBlamed() throws Exception {
+        var sink = insert(pooled(Product.MARIADB));
+        var writer = sink.open(PARTITION);
+
+        database.sql().execute("ALTER TABLE t ADD COLUMN note INTEGER");
+
+        assertThatThrownBy(() -> write(writer, 1)).isInstanceOf(InvalidConfigurationTransactionException.class);
+        assertThatThrownBy(insert(Database.of(pool))::check)
+                .isInstanceOf(InvalidConfigurationTransactionException.class);
+    }
+
+    /** So it is behind a proxy that accepts connections while its server is down. */
+    @ParameterizedTest
+    @CsvSource({"POSTGRES, SET TRANSACTION", "MARIADB, START TRANSACTION"})
+    void connectionIsLostBeforeTheTransactionBegins_isRetriable(Product product, String request) throws Exception {
+        database = new FaultyDatabase(product, directory);
+        var sink = insert(Database.of(database.url()));
+        var cut = database.proxy().cutAt(request, 1);
+
+        assertThatThrownBy(() -> sink.open(PARTITION)).isInstanceOf(ProducerRetriableTransactionException.class);
+
+        assertThat(cut).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"POSTGRES | SELECT 1", "POSTGRES | SET search_path = other", "MARIADB | SELECT * FROM t"})
+    void poolLeavesItsOwnTransactionOpen_writesSucceedWithItsSettings(Product product, String first) throws Exception {
+        pool.setAutoCommit(false);
+        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        pool.setConnectionInitSql(first);
+        var sink = insert(pooled(product));
+        String table = first.contains("other") ? "other.t" : "t";
+        if (first.contains("other")) {
+            database.sql().execute("CREATE SCHEMA other", "CREATE TABLE other.t (LIKE t)");
+        }
+
+        write(sink.open(PARTITION), 1);
+
+        assertThat(database.sql().query("SELECT n FROM " + table)).containsExactly("1");
+    }
+
+    /** Several pools report that they are exhausted by an error without a state, a code or a type of its own. */
+    @Test
+    void sourceThatHasWorkedLendsNoConnection_isRetriable() throws Exception {
+        database = new FaultyDatabase(Product.SQLITE, directory);
+        driver = new FaultyDriver(database.url());
+        var writer = insert(Database.of(driver.dataSource())).open(PARTITION);
+        var _ = driver.failInsteadOf("getConnection");
+
+        assertThatThrownBy(() -> write(writer, 1)).isInstanceOf(ProducerRetriableTransactionException.class);
+    }
+
     @Test
     void refusalBeginsAfterThePositionHasMoved_noRecordIsBlamed() throws Exception {
         var writer = pooled(Product.POSTGRES)
@@ -194,6 +276,17 @@ final class UnreliableConnectionsTest {
         write(writer, 1);
 
         assertThat(rows()).containsExactly("1");
+    }
+
+    private void create(Product product, String trigger, String body) {
+        String action = body;
+        if (product == Product.POSTGRES) {
+            database.sql()
+                    .execute("CREATE FUNCTION h() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + body
+                            + "; RETURN new; END $$");
+            action = "EXECUTE FUNCTION h()";
+        }
+        database.sql().execute("CREATE " + trigger + " FOR EACH ROW " + action);
     }
 
     private Database pooled(Product product) throws Exception {
