@@ -1,7 +1,6 @@
 package io.streamwright;
 
 import com.google.common.collect.Maps;
-import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.api.RecordMetadata;
 import java.net.URL;
 import java.util.HashMap;
@@ -14,9 +13,9 @@ import java.util.function.Supplier;
 /**
  * The behaviour that depends on the class names under which this copy of the library runs. For internal use.
  *
- * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. Where released Streamwright
- * programs and Kafka Streams programs expect different behaviour, each gets its own: this class has Streamwright's, and its
- * subclass that of Kafka Streams. Stored formats, wire formats and the names of settings and metrics never depend on the dialect.
+ * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. They behave as Kafka Streams
+ * does, which the subclass describes. Renamed code differs only where users gain by it, or where a change would alter their results in
+ * silence: docs/from-kafka-streams/differences.md lists each case. Stored formats, wire formats and the names of settings and metrics never depend on the dialect.
  * A check that Kafka Streams lacks needs no method here: see {@link Strictness}.
  */
 @SuppressWarnings("ClassInitializationDeadlock") // the subclass is private, and initialized only from here
@@ -44,14 +43,6 @@ public class Dialect {
         return Long.MAX_VALUE;
     }
 
-    /**
-     * Returns whether resources exist before they are needed: the state directory and the workers' metadata from the
-     * constructor on, and after {@code start()} the workers without a task and the metrics of all kinds of clients.
-     */
-    public boolean createsResourcesEarly() {
-        return false;
-    }
-
     /** Returns whether a query waits by default for the commit of earlier writes to the entries that it reads. */
     public boolean queriesAwaitWrites() {
         return false;
@@ -69,11 +60,6 @@ public class Dialect {
 
     /** Returns whether a store whose format changes keeps its local rows, even if a changelog could restore it. */
     public boolean keepsRowsOnFormatChange() {
-        return false;
-    }
-
-    /** Returns whether the metadata of the local threads has standby tasks with the workers, and no standby thread. */
-    public boolean listsStandbysWithWorkers() {
         return false;
     }
 
@@ -139,48 +125,13 @@ public class Dialect {
         return Optional.empty();
     }
 
-    /** Returns the exception for a processor that names a store or a child to which it is not connected. */
-    public RuntimeException notConnected(String message) {
-        return new IllegalArgumentException(message);
-    }
-
     /** Returns whether {@code start()} leaves the startup to another thread, whose failures go to the handler. */
     public boolean startsInBackground() {
         return false;
     }
 
-    /** Returns the number of workers that {@code removeStreamThread()} leaves. */
-    public int minWorkers() {
-        return 1;
-    }
-
-    /** Returns whether the restore listener is also called for a store that has nothing to restore. */
-    public boolean reportsEmptyRestores() {
-        return false;
-    }
-
-    /** Returns whether the metadata of a key in an unknown store is null, in place of an exception. */
-    public boolean hasNullMetadataForUnknownStore() {
-        return false;
-    }
-
     /** Returns whether a foreign-key join emits a result for a deletion that cannot have changed it. */
     public boolean emitsRedundantForeignKeyResults() {
-        return false;
-    }
-
-    /** Returns whether the committed offsets in a task's metadata keep changing, and are -1 before the first commit. */
-    public boolean hasLiveTaskMetadata() {
-        return false;
-    }
-
-    /** Returns whether an application that was closed has no metrics. */
-    public boolean removesMetricsAtClose() {
-        return false;
-    }
-
-    /** Returns whether a metric that is named like one of Kafka's clients has their tag {@code client-id} too. */
-    public boolean tagsMetricsLikeClients() {
         return false;
     }
 
@@ -198,9 +149,6 @@ public class Dialect {
     public boolean failsWithoutInputTopic() {
         return false;
     }
-
-    /** Throws if {@code store()} of an application that has ended needs another exception than other queries. */
-    public void rejectStoreAfterEnd(String state) {}
 
     private static final class OfKafkaStreams extends Dialect {
         /** A class of the engine of Kafka Streams, which the replacement jars do not have. */
@@ -234,11 +182,6 @@ public class Dialect {
         }
 
         @Override
-        public boolean createsResourcesEarly() {
-            return true;
-        }
-
-        @Override
         public boolean queriesAwaitWrites() {
             return true;
         }
@@ -255,11 +198,6 @@ public class Dialect {
 
         @Override
         public boolean keepsRowsOnFormatChange() {
-            return true;
-        }
-
-        @Override
-        public boolean listsStandbysWithWorkers() {
             return true;
         }
 
@@ -312,47 +250,12 @@ public class Dialect {
         }
 
         @Override
-        public RuntimeException notConnected(String message) {
-            return new StreamsException(message);
-        }
-
-        @Override
         public boolean startsInBackground() {
             return true;
         }
 
         @Override
-        public int minWorkers() {
-            return 0;
-        }
-
-        @Override
-        public boolean reportsEmptyRestores() {
-            return true;
-        }
-
-        @Override
-        public boolean hasNullMetadataForUnknownStore() {
-            return true;
-        }
-
-        @Override
         public boolean emitsRedundantForeignKeyResults() {
-            return true;
-        }
-
-        @Override
-        public boolean hasLiveTaskMetadata() {
-            return true;
-        }
-
-        @Override
-        public boolean removesMetricsAtClose() {
-            return true;
-        }
-
-        @Override
-        public boolean tagsMetricsLikeClients() {
             return true;
         }
 
@@ -369,11 +272,6 @@ public class Dialect {
         @Override
         public boolean failsWithoutInputTopic() {
             return true;
-        }
-
-        @Override
-        public void rejectStoreAfterEnd(String state) {
-            throw new IllegalStateException("the application does not run any more: " + state);
         }
     }
 

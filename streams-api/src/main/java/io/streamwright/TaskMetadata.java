@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of a task's status. In the replacement jars, its committed offsets keep advancing. */
+/** A snapshot of a task's status, except that its committed offsets keep advancing. */
 public interface TaskMetadata {
 
     /** Returns the task's id. */
@@ -16,7 +16,7 @@ public interface TaskMetadata {
     /** Returns the partitions that it reads. */
     Set<TopicPartition> topicPartitions();
 
-    /** Returns the committed offset of each input partition that has one. The replacement jars give -1 for the others. */
+    /** Returns the committed offset of each input partition; -1 if it has none. */
     Map<TopicPartition, Long> committedOffsets();
 
     /** Returns the end offset of the committed records in each input partition. */

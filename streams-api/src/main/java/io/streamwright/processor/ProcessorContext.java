@@ -55,7 +55,7 @@ public interface ProcessorContext {
      *
      * @param name the store's name
      * @param <S> the store's type, as its builder made it
-     * @throws IllegalArgumentException if no such store is connected
+     * @throws io.streamwright.errors.StreamsException if no such store is connected
      */
     @SuppressWarnings("TypeParameterUnusedInFormals") // as in Kafka Streams, so that callers need no cast
     <S extends StateStore> S getStateStore(String name);

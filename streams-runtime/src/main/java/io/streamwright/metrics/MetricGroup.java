@@ -1,6 +1,5 @@
 package io.streamwright.metrics;
 
-import io.streamwright.Dialect;
 import io.streamwright.loop.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,12 +89,11 @@ public final class MetricGroup implements AutoCloseable {
     }
 
     /**
-     * Adds a metric of type {@code Double} whose name Kafka's clients use too. In the replacement jars it has their tag
+     * Adds a metric of type {@code Double} whose name Kafka's clients use too. It has their tag
      * {@code client-id}, which programs for Kafka Streams read from every metric of that name.
      */
     public void valueNamedAsInClients(String name, String description, String clientId, DoubleSupplier value) {
-        MetricGroup tagged = Dialect.CURRENT.tagsMetricsLikeClients() ? child(group, "client-id", clientId) : this;
-        tagged.value(name, description, value);
+        child(group, "client-id", clientId).value(name, description, value);
     }
 
     /**

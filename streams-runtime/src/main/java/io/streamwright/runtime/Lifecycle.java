@@ -161,11 +161,11 @@ final class Lifecycle implements Supervisor {
     /**
      * Adds (1) or removes (-1) a worker of an application that is still being assembled.
      *
-     * @return the worker's name; empty at any other time, and for a worker that must stay
+     * @return the worker's name; empty at any other time, and if there is none to remove
      */
     synchronized Optional<String> resizeWhileStarting(int change, WorkerSettings workers) {
         int before = workers.count() + extraWorkers;
-        if (app != null || !isActive() || before + change < Dialect.CURRENT.minWorkers()) {
+        if (app != null || !isActive() || before + change < 0) {
             return Optional.empty();
         }
         extraWorkers += change;

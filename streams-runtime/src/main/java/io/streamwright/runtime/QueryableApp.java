@@ -122,7 +122,7 @@ public abstract class QueryableApp {
      *
      * @param <T> the type of the view
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
-     * @throws io.streamwright.errors.StreamsStoppedException if it is closing or closed
+     * @throws IllegalStateException if it is closing or closed
      * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
      * @throws io.streamwright.errors.InvalidStateStorePartitionException if there is no such partition
      * @throws io.streamwright.errors.InvalidStateStoreException if the store has a different type
@@ -174,8 +174,7 @@ public abstract class QueryableApp {
      * Returns the partition and the hosts of a store's key, assuming default partitioning by key hash.
      *
      * @param keySerializer the key serializer of the store's input topic
-     * @return {@link KeyQueryMetadata#NOT_AVAILABLE} if the tasks are not known yet
-     * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
+     * @return {@link KeyQueryMetadata#NOT_AVAILABLE} if the tasks are not known yet; null if the topology has no such store
      * @throws io.streamwright.errors.StreamsNotStartedException if the application was not started
      * @throws IllegalStateException if it is closing or closed
      */
@@ -215,8 +214,8 @@ public abstract class QueryableApp {
     }
 
     /**
-     * Returns this instance's worker threads and its standby thread, if any, with their tasks. The set is empty unless
-     * the application is running or rebalancing. The replacement jars also list the workers before the start.
+     * Returns this instance's worker threads with their tasks, also before the start. The standby tasks are dealt among them, although
+     * another thread runs those. The set is empty once the application has stopped.
      */
     public Set<ThreadMetadata> metadataForLocalThreads() {
         List<String> planned = plannedWorkers(); // first, since it is empty from when the components exist

@@ -4,7 +4,6 @@ import io.streamwright.ThreadMetadata;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.status.ProgressMeter;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -104,10 +103,8 @@ final class RunningApp {
     }
 
     Set<ThreadMetadata> threads(MetadataQueries metadata) {
-        String clientId = services.settings().identity().clientId();
-        Set<ThreadMetadata> threads = new HashSet<>(metadata.workers(workers.assignment(), log(), clientId));
-        metadata.standbyThread(parts.standbys().name(), log(), clientId).ifPresent(threads::add);
-        return threads;
+        return metadata.workers(
+                workers.assignment(), log(), services.settings().identity().clientId());
     }
 
     Optional<String> addWorker() {

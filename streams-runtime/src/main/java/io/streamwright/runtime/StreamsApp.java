@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.ClassLoading;
 import io.streamwright.Dialect;
 import io.streamwright.KafkaClientSupplier;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -102,9 +104,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /**
      * Stands for the clients that a starting instance has not opened, because frameworks bind the metrics that exist when
-     * {@code start()} returns. Null until the log is open.
+     * {@code start()} returns. They are made on demand, since that takes time.
      */
-    private volatile @Nullable Map<MetricName, ? extends Metric> startingMetrics;
+    private volatile Supplier<Map<MetricName, ? extends Metric>> startingMetrics = Map::of;
 
     /**
      * Creates an application. No resources are opened until {@link #start}.
@@ -214,7 +216,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     @Override
     List<String> plannedWorkers() {
-        return Dialect.CURRENT.createsResourcesEarly() ? lifecycle.plannedWorkers(settings.workers()) : List.of();
+        return lifecycle.plannedWorkers(settings.workers());
     }
 
     @Override
@@ -224,8 +226,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /** Programs for Kafka Streams put files there. The start reports a directory that is needed and cannot be created. */
     private void offerStateDirectory() {
-        if (Dialect.CURRENT.createsResourcesEarly()
-                && blueprint.stores().values().stream().anyMatch(StoreNode::mayBePersistent)
+        if (blueprint.stores().values().stream().anyMatch(StoreNode::mayBePersistent)
                 && config.getString(StreamsConfig.STATE_DIR_CONFIG) != null
                 && settings.stateDirectory().toFile().mkdirs()) {
             LOG.debug("state directory {} was created", settings.stateDirectory());
@@ -352,7 +353,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         cleanup.add(log::close);
         log.topics().waitForQuotaWhile(lifecycle::isActive);
         InstanceMetrics.addLog(metrics, log);
-        startingMetrics = Dialect.CURRENT.createsResourcesEarly() ? log.unusedClientMetrics() : Map.of();
+        startingMetrics = Suppliers.memoize(log::unusedClientMetrics);
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
         AppServices services = services(effective);
@@ -468,7 +469,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * Removes a worker thread and moves its tasks to the others, like {@link #removeStreamThread(Duration)} but without
      * a timeout.
      *
-     * @return the thread's name, or empty if the application is not running or has only one worker
+     * @return the thread's name, or empty if the application is not running or has no worker
      */
     public Optional<String> removeStreamThread() {
         return removeStreamThread(FOREVER);
@@ -478,10 +479,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * Removes a worker thread, moves its tasks to the others and waits for it to stop. Does not wait when called from
      * one of the application's threads.
      *
-     * <p>The replacement jars also remove the last worker. Other instances then take the tasks, until one is added.
+     * <p>If it was the last one, other instances take the tasks until a worker is added.
      *
      * @param timeout the maximum wait, after which the removal continues in the background
-     * @return the thread's name, or empty if the application is not running or has only one worker
+     * @return the thread's name, or empty if the application is not running or has no worker
      * @throws TimeoutException if the thread has not stopped in time, which it never has if the timeout is negative
      */
     public Optional<String> removeStreamThread(Duration timeout) {
@@ -501,16 +502,15 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 || Interrupts.callDespite(() -> removal.endsWithin().test(timeout));
     }
 
-    /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. */
+    /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. It is empty after the close. */
     public Map<MetricName, ? extends Metric> metrics() {
         return new MergedMetrics(() -> {
-            if (state() == State.NOT_RUNNING && Dialect.CURRENT.removesMetricsAtClose()) {
+            if (state() == State.NOT_RUNNING) {
                 return List.of();
             }
-            Map<MetricName, ? extends Metric> starting = startingMetrics;
-            return starting == null || lifecycle.hasRun() || state() == State.NOT_RUNNING
+            return lifecycle.hasRun() || !lifecycle.isActive()
                     ? List.of(metrics.withClients())
-                    : List.of(metrics.withClients(), starting);
+                    : List.of(metrics.withClients(), startingMetrics.get());
         });
     }
 

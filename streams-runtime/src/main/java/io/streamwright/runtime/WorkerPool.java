@@ -3,7 +3,6 @@ package io.streamwright.runtime;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.streamwright.Dialect;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupMembership;
@@ -160,7 +159,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     synchronized void start() {
-        if (Dialect.CURRENT.createsResourcesEarly() && !workers.isEmpty()) {
+        if (!workers.isEmpty()) {
             growFor(targetWorkers);
         }
         started = true;
@@ -531,7 +530,7 @@ final class WorkerPool implements TaskHolder {
      * Removes the newest worker other than the calling thread, and moves its tasks to the others.
      *
      * @return the removal, which is complete at once for a worker that has had no task and so no thread yet;
-     *     empty if the worker must stay
+     *     empty if there is none
      */
     Optional<Removal> remove() {
         Optional<Removal> removal = removeWorker();
@@ -542,7 +541,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     private synchronized Optional<Removal> removeWorker() {
-        if (targetWorkers <= Dialect.CURRENT.minWorkers()) {
+        if (targetWorkers == 0) {
             return Optional.empty();
         }
         if (targetWorkers > workers.size()) {

@@ -12,7 +12,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,7 +20,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
-import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
@@ -112,21 +110,6 @@ final class AppMetricsTest {
             assertThat(ADDED)
                     .contains("kafka-metrics-count count", "stream-metrics state", "stream-task-metrics process-total");
             assertThat(CLOSED).isTrue();
-        }
-    }
-
-    @Test
-    void lagOfATask_hasOnlyTheTagsOfItsTask() {
-        try (AppHarness harness = new AppHarness(directory);
-                StreamsApp app = harness.app(counting(harness), harness.settings("client.id", "till"))) {
-            app.start();
-            var released =
-                    new MetricName("records-lag", TASK, "", Map.of("thread-id", "till-worker-1", "task-id", "0_0"));
-
-            Metric lag = await().atMost(LONG).until(() -> app.metrics().get(released), Objects::nonNull);
-
-            assertThat(lag.metricName().tags().get("client-id")).isNull();
-            assertThat(lag.metricName().tags().keySet()).containsExactly("thread-id", "task-id");
         }
     }
 

@@ -204,7 +204,7 @@ class GlobalStoresOnEngineTest {
         assertThat(restored.take()).isEqualTo(20);
         // when the state is lost
         new StreamsApp(join(), harness.settings(), faults).cleanUp();
-        assertThat(directory.resolve("app")).doesNotExist();
+        assertThat(directory.resolve("app")).isEmptyDirectory();
         writeRecords(50);
         runToEnd(join());
         // then

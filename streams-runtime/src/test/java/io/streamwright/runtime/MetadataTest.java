@@ -15,7 +15,6 @@ import io.streamwright.TaskMetadata;
 import io.streamwright.ThreadMetadata;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsNotStartedException;
-import io.streamwright.errors.UnknownStateStoreException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
@@ -145,15 +144,16 @@ final class MetadataTest {
                     .hasMessageContaining("must choose one partition");
             assertThatThrownBy(() -> app.queryMetadataForKey(COUNTS, "a", none))
                     .isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> app.queryMetadataForKey("other", "a", last))
-                    .isInstanceOf(UnknownStateStoreException.class);
+            assertThat(app.queryMetadataForKey("other", "a", last)).isNull();
         }
     }
 
     @Test
     void workers_showTheirTasksAndOffsets() throws Exception {
         try (StreamsApp app = app(StreamsConfig.NUM_STREAM_THREADS_CONFIG, "2")) {
-            assertThat(app.metadataForLocalThreads()).isEmpty();
+            assertThat(app.metadataForLocalThreads())
+                    .extracting(ThreadMetadata::threadState)
+                    .containsExactly("CREATED", "CREATED");
             started(app);
             Set<ThreadMetadata> workers = app.metadataForLocalThreads();
             assertThat(workers)

@@ -141,7 +141,6 @@ final class MoreAndFewerWorkersTest {
             assertThat(app.addStreamThread()).contains("app-worker-3");
             assertThat(app.removeStreamThread()).contains("app-worker-3");
             assertThat(app.removeStreamThread()).contains("app-worker-2");
-            assertThat(app.removeStreamThread()).isEmpty();
             assertThat(taskCounts(app)).isEqualTo(Map.of("app-worker-1", 4));
             write();
             awaitCaughtUp(app);

@@ -383,7 +383,7 @@ final class QueriesTest {
         KeyValueIterator<String, Long> forgotten = counts.all();
         app.close();
         assertThatThrownBy(() -> counts.get("apple")).isInstanceOf(StreamsStoppedException.class);
-        assertThatThrownBy(() -> counts(app)).isInstanceOf(StreamsStoppedException.class);
+        assertThatThrownBy(() -> counts(app)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(forgotten::hasNext).isInstanceOf(StateStoreMigratedException.class);
         forgotten.close();
         // the iterator's resources were released, so another application can use the directory

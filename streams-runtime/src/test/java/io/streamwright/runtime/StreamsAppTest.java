@@ -148,7 +148,7 @@ class StreamsAppTest {
         harness.runToEnd(counting());
 
         new StreamsApp(counting(), harness.settings()).cleanUp();
-        assertThat(directory.resolve("app")).doesNotExist();
+        assertThat(directory.resolve("app")).isEmptyDirectory();
         harness.write("in", "a", "x");
         harness.runToEnd(counting());
 

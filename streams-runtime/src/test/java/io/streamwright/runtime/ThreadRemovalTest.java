@@ -35,7 +35,7 @@ final class ThreadRemovalTest {
 
     @Test
     void threadWasRemoved_nextOneGetsItsName() {
-        app.removeStreamThread(); // the one that has never started
+        app.removeStreamThread(); // the one without a task
         assertThat(app.addStreamThread()).contains("app-worker-2");
         assertThat(app.removeStreamThread()).contains("app-worker-2");
 
@@ -46,6 +46,7 @@ final class ThreadRemovalTest {
     void negativeTimeout_timesOutAndStillRemoves() {
         assertThatThrownBy(() -> app.removeStreamThread(Duration.ofSeconds(-1))).isInstanceOf(TimeoutException.class);
 
+        assertThat(app.removeStreamThread()).contains("app-worker-1");
         assertThat(app.removeStreamThread()).isEmpty();
     }
 }

@@ -127,7 +127,7 @@ final class RestoreProcessTest {
         try (TaskStores stores = setup.open()) {
             restore(stores);
             // then
-            assertThat(progress.events).isEmpty();
+            assertThat(progress.events).containsExactly("started store 2..2", "finished store 0");
             assertThat(content(stores)).containsEntry("a", "1");
         }
     }

@@ -148,7 +148,7 @@ final class GlobalStoresTest extends GlobalStoresFixture {
                     .isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(() -> store.delete(key)).isInstanceOf(UnsupportedOperationException.class);
             assertThatThrownBy(() -> context().getStateStore("keptt"))
-                    .isInstanceOf(IllegalArgumentException.class)
+                    .isInstanceOf(StreamsException.class)
                     .hasMessageContaining("keptt, which is not connected to it");
             try (KeyValueIterator<String, String> all = store.reverseRange("0", "8")) {
                 all.forEachRemaining(entry -> seen.add(entry.key + "=" + entry.value));

@@ -1,6 +1,5 @@
 package io.streamwright.runtime.query;
 
-import io.streamwright.Dialect;
 import io.streamwright.KeyQueryMetadata;
 import io.streamwright.LagInfo;
 import io.streamwright.StreamsMetadata;
@@ -135,15 +134,14 @@ public record MetadataQueries(
         return chosen.get().iterator().next();
     }
 
-    @SuppressWarnings("NullAway") // only the replacement jar returns null
+    @SuppressWarnings("NullAway") // as in Kafka Streams, and only for a mistaken name
     private <K> KeyQueryMetadata ofKey(String store, K key, ToIntFunction<Input> partitioning) {
         Objects.requireNonNull(store, "storeName cannot be null");
         Objects.requireNonNull(key, "key cannot be null");
         requireRunning();
-        if (Dialect.CURRENT.hasNullMetadataForUnknownStore() && !stores.exists(store)) {
+        if (!stores.exists(store)) {
             return null;
         }
-        stores.example(store);
         Optional<MemberAssignment> assignment = tasks.assignment();
         if (tasks.allTasks().isEmpty() || assignment.isEmpty()) {
             return KeyQueryMetadata.NOT_AVAILABLE;
@@ -254,9 +252,8 @@ public record MetadataQueries(
                 .collect(Collectors.toSet());
         Map<TopicPartition, Long> ends = log.topics().stableOffsets(inputs);
         Set<ThreadMetadata> all = new HashSet<>();
-        List<TaskSpec> standbys = Dialect.CURRENT.listsStandbysWithWorkers()
-                ? allTasks(tasks.assignment().map(MemberAssignment::standby).orElse(Set.of()))
-                : List.of();
+        List<TaskSpec> standbys =
+                allTasks(tasks.assignment().map(MemberAssignment::standby).orElse(Set.of()));
         for (int index = 0; index < workers.size(); index++) {
             Set<TaskMetadata> share = new HashSet<>();
             for (int next = index; next < standbys.size(); next += workers.size()) {
@@ -278,25 +275,6 @@ public record MetadataQueries(
         return new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of());
     }
 
-    /** Returns the metadata of the standby thread; empty if there are no standby tasks, or the workers list them. */
-    public Optional<ThreadMetadata> standbyThread(String name, LogClient log, String clientId) {
-        Set<TaskMetadata> standbys = new HashSet<>();
-        tasks.standbys().orElse(List.of()).stream()
-                .filter(task -> tasks.isStandby(task.id()))
-                .forEach(task -> standbys.add(standby(task)));
-        return standbys.isEmpty() || Dialect.CURRENT.listsStandbysWithWorkers()
-                ? Optional.empty()
-                : Optional.of(new LocalWorker(
-                        clientId,
-                        name,
-                        "RUNNING",
-                        log.consumerClientId(name, Purpose.INPUT),
-                        log.consumerClientId(name, Purpose.RESTORE),
-                        Set.of(),
-                        Set.of(),
-                        standbys));
-    }
-
     private ThreadMetadata worker(
             WorkerTasks worker,
             Set<TaskMetadata> standbys,
@@ -315,7 +293,7 @@ public record MetadataQueries(
                     task.inputs().keySet(),
                     view.map(TaskView::consumed).orElse(Map.of()),
                     reachable);
-            active.add(Dialect.CURRENT.hasLiveTaskMetadata() ? new LiveTask(snapshot, tasks) : snapshot);
+            active.add(new LiveTask(snapshot, tasks));
         }
         String running = ready ? "RUNNING" : "STARTING";
         return new LocalWorker(

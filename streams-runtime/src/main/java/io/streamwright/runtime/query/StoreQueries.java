@@ -64,7 +64,7 @@ public final class StoreQueries {
      */
     public <T> T store(StoreQueryParameters<T> wanted) {
         if (status.hasEnded()) {
-            Dialect.CURRENT.rejectStoreAfterEnd(status.describe());
+            throw new IllegalStateException("the application does not run any more: " + status.describe());
         }
         requireRunning(wanted.storeName());
         required(wanted.storeName());

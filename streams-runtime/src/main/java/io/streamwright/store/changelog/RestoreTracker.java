@@ -1,6 +1,5 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.Dialect;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.TaskView;
 import java.util.HashSet;
@@ -36,7 +35,7 @@ public final class RestoreTracker implements ChangelogFollower.Listener {
         }
         boolean isNew = seen.add(cursor);
         if (before == null && cursor.isAtEnd()) {
-            if (isNew && Dialect.CURRENT.reportsEmptyRestores()) {
+            if (isNew) {
                 progress.started(cursor.store(), cursor.partition(), cursor.position(), cursor.endOffset());
                 progress.finished(cursor.store(), cursor.partition(), 0);
             }

@@ -3,6 +3,7 @@ package io.streamwright.task.graph;
 import com.google.common.collect.Maps;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.BusyTimer;
@@ -210,7 +211,7 @@ public final class NodeContext extends TaskWideContext
                 return;
             }
         }
-        throw Dialect.CURRENT.notConnected(
+        throw new StreamsException(
                 "processor " + node.name() + " has no child " + childName + "; connect it in the topology first");
     }
 
@@ -602,7 +603,7 @@ public final class NodeContext extends TaskWideContext
             return (S) task.store(name);
         }
         return (S) task.globalStore(name)
-                .orElseThrow(() -> Dialect.CURRENT.notConnected("processor " + node.name() + " asked for store " + name
+                .orElseThrow(() -> new StreamsException("processor " + node.name() + " asked for store " + name
                         + ", which is not connected to it; name the store when adding the processor, return it from the"
                         + " supplier's stores(), or call connectProcessorAndStateStores(\"" + node.name() + "\", \""
                         + name

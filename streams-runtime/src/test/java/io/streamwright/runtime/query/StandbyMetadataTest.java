@@ -12,7 +12,6 @@ import io.streamwright.log.Logs;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.HostInfo;
 import io.streamwright.store.view.TaskView;
-import io.streamwright.testing.KafkaNames;
 import io.streamwright.topology.SubTopology;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program for Kafka Streams expects one entry for each stream thread, and finds the standby tasks there. */
-@KafkaNames.Replacement
 final class StandbyMetadataTest {
     @Test
     void standbyTasks_areListedWithTheWorkers(@TempDir Path directory) {
@@ -49,7 +47,6 @@ final class StandbyMetadataTest {
                             .map(TaskMetadata::taskId)
                             .toList())
                     .containsExactlyInAnyOrder(List.of(ids.get(0)), List.of(ids.get(1)));
-            assertThat(metadata.standbyThread("standby", log, "client")).isEmpty();
         }
     }
 
