@@ -1,25 +1,20 @@
 package io.streamwright.store;
 
+import static io.streamwright.store.ModelRun.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInSessionStore;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
-import io.streamwright.store.changelog.RestoreProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +28,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Under random operations, a session store agrees with a sorted map of sessions. */
 @Tag("slow")
 final class SessionModelTest {
-    private static final String STORE = "store";
     private static final long RETENTION_MS = 150_000;
     private static final long STEP_MS = 20_000;
 
@@ -107,19 +100,8 @@ final class SessionModelTest {
     }
 
     private static void check(BuiltInSessionStore supplier, List<Step> steps) throws IOException {
-        Path directory = InMemoryTempDir.create();
-        TaskSetup setup = new TaskSetup(directory)
-                .evictingIf(steps.size() % 2 == 0)
-                .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
-                .logged(Stores.sessionStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()));
-        try (Run run = new Run(setup)) {
+        try (Run run = new Run(supplier, steps.size() % 2 == 0)) {
             steps.forEach(run::step);
-        } finally {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 
@@ -170,33 +152,12 @@ final class SessionModelTest {
     }
 
     /** The store and the model beside it. */
-    private static final class Run implements AutoCloseable {
-        private static final Content EMPTY = new Content(new TreeMap<>(), -1);
-        private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
-
-        private final TaskSetup setup;
-        private final FakeLog log = new FakeLog().recordsPerPoll(4);
-        private final List<Runnable> sealedRecords = new ArrayList<>();
-        private TaskStores stores;
-        private SessionStore<Bytes, byte[]> store;
-        private Content committed = EMPTY;
-        private Content sealed;
-        private Content current = EMPTY;
-        private int writes;
-        private long logged;
-
-        Run(TaskSetup setup) {
-            this.setup = setup;
-            log.partition(CHANGELOG);
-            reopen();
-        }
-
-        private void reopen() {
-            stores = setup.open();
-            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
-                while (!process.step()) {}
-            }
-            store = TaskSetup.store(stores, STORE);
+    private static final class Run extends ModelRun<SessionStore<Bytes, byte[]>, Content> {
+        Run(BuiltInSessionStore supplier, boolean evicts) throws IOException {
+            super(
+                    Stores.sessionStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()),
+                    evicts,
+                    new Content(new TreeMap<>(), -1));
         }
 
         void step(Step step) {
@@ -206,7 +167,7 @@ final class SessionModelTest {
             long time = step.time * STEP_MS;
             long otherTime = step.otherTime * STEP_MS;
             switch (step.kind) {
-                case PUT, PUT_AGAIN -> put(session, "v" + writes++);
+                case PUT, PUT_AGAIN -> put(session, nextValue());
                 case REMOVE -> remove(session);
                 case FETCH_SESSION -> fetchSession(session);
                 case FIND_OF_KEY -> findOfKey(key, time, otherTime);
@@ -223,14 +184,10 @@ final class SessionModelTest {
                             store.backwardFetch(key, otherKey),
                             found -> isBetween(key, found.key, otherKey));
                 case FIND_BY_END -> findByEnd(time, otherTime);
-                case ALL -> all();
+                case ALL -> checkAll();
                 case SEAL -> seal();
                 case COMMIT -> commit();
-                case COMMIT_AT_ONCE -> {
-                    commit();
-                    seal();
-                    commit();
-                }
+                case COMMIT_AT_ONCE -> commitAtOnce();
                 case ROLLBACK -> rollback();
                 case RESTART -> restart();
             }
@@ -278,7 +235,8 @@ final class SessionModelTest {
             assertThat(found).isEqualTo(expected(session -> earliestEnd <= session.end && session.end <= latestEnd));
         }
 
-        private void all() {
+        @Override
+        void checkAll() {
             check(store.fetch(null, null), store.backwardFetch(null, null), session -> true);
         }
 
@@ -293,7 +251,7 @@ final class SessionModelTest {
                 KeyValueIterator<Windowed<Bytes>, byte[]> backward,
                 Predicate<Session> asked) {
             assertThat(entries(forward)).isEqualTo(expected(asked));
-            assertThat(reversed(entries(backward))).isEqualTo(expected(asked));
+            assertThat(entries(backward).reversed()).isEqualTo(expected(asked));
         }
 
         private void check(
@@ -301,7 +259,7 @@ final class SessionModelTest {
                 KeyValueIterator<Windowed<Bytes>, byte[]> backward,
                 Predicate<Session> asked) {
             List<Map.Entry<Session, String>> found = entries(forward);
-            assertThat(reversed(entries(backward))).isEqualTo(found);
+            assertThat(entries(backward).reversed()).isEqualTo(found);
             List<Map.Entry<Session, String>> sorted = new ArrayList<>(found);
             // stable: sessions of one key come in the order of time
             sorted.sort(Comparator.comparing(entry -> entry.getKey().key));
@@ -323,59 +281,6 @@ final class SessionModelTest {
                 }
             }
             return entries;
-        }
-
-        private static <T> List<T> reversed(List<T> entries) {
-            List<T> result = new ArrayList<>(entries);
-            Collections.reverse(result);
-            return result;
-        }
-
-        private void seal() {
-            if (sealed == null) {
-                stores.writeChanges((partition, timestamp, key, value, headers) ->
-                        sealedRecords.add(() -> log.partition(partition).record(key, value, timestamp)));
-                stores.seal();
-                sealed = current;
-            }
-        }
-
-        private void commit() {
-            if (sealed != null) {
-                sealedRecords.forEach(Runnable::run);
-                logged += sealedRecords.size();
-                Map<TopicPartition, Long> next = new HashMap<>();
-                if (!sealedRecords.isEmpty()) {
-                    next.put(CHANGELOG, logged);
-                    log.partition(CHANGELOG).invisible();
-                    logged++;
-                }
-                sealedRecords.clear();
-                stores.commit(next);
-                committed = sealed;
-                sealed = null;
-            }
-        }
-
-        private void rollback() {
-            stores.rollback();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-        }
-
-        private void restart() {
-            stores.close();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-            reopen();
-        }
-
-        @Override
-        public void close() {
-            all();
-            stores.close();
         }
     }
 }

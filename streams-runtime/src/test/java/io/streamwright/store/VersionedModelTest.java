@@ -1,21 +1,16 @@
 package io.streamwright.store;
 
+import static io.streamwright.store.ModelRun.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
-import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.versioned.VersionedStore;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,13 +24,11 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Under random operations, a versioned store agrees with a sorted map of all versions. */
 final class VersionedModelTest {
-    private static final String STORE = "store";
     private static final long RETENTION_MS = 20;
 
     /** Keys that are prefixes of others, also when followed by the first bytes of a timestamp. */
@@ -91,24 +84,9 @@ final class VersionedModelTest {
     }
 
     private static void check(BuiltInVersionedStore supplier, List<Step> steps) throws IOException {
-        Path directory = InMemoryTempDir.create();
-        TaskSetup setup = new TaskSetup(directory)
-                .evictingIf(steps.size() % 2 == 0)
-                .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
-                .logged(Stores.versionedKeyValueStoreBuilder(supplier, Serdes.Bytes(), Serdes.String()));
-        try (Run run = new Run(setup, supplier.historyRetentionMs())) {
+        try (Run run = new Run(supplier, steps.size() % 2 == 0)) {
             for (int index = 0; index < steps.size(); index++) {
                 run.step(steps.get(index), index / 2);
-            }
-        } finally {
-            delete(directory);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
             }
         }
     }
@@ -181,45 +159,19 @@ final class VersionedModelTest {
     }
 
     /** The store and the model beside it. */
-    private static final class Run implements AutoCloseable {
-        private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
-
-        private final TaskSetup setup;
-        private final FakeLog log = new FakeLog().recordsPerPoll(4);
-        private final List<Runnable> sealedRecords = new ArrayList<>();
-        private TaskStores stores;
-        private VersionedStore<Bytes, String> store;
-        private Content committed;
-        private Content sealed;
-        private Content current;
-        private int writes;
-        private long logged;
-
-        Run(TaskSetup setup, long retention) {
-            this.setup = setup;
-            committed = new Content(Map.of(), -1, retention);
-            current = committed;
-            log.partition(CHANGELOG);
-            reopen();
-        }
-
-        private void reopen() {
-            stores = setup.open();
-            restore();
-            store = TaskSetup.store(stores, STORE);
-        }
-
-        private void restore() {
-            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
-                while (!process.step()) {}
-            }
+    private static final class Run extends ModelRun<VersionedStore<Bytes, String>, Content> {
+        Run(BuiltInVersionedStore supplier, boolean evicts) throws IOException {
+            super(
+                    Stores.versionedKeyValueStoreBuilder(supplier, Serdes.Bytes(), Serdes.String()),
+                    evicts,
+                    new Content(Map.of(), -1, supplier.historyRetentionMs()));
         }
 
         void step(Step step, long start) {
             Bytes key = KEYS.get(step.key);
             long time = start + step.time;
             switch (step.kind) {
-                case PUT, PUT_AGAIN -> put(key, "v" + writes++, time);
+                case PUT, PUT_AGAIN -> put(key, nextValue(), time);
                 case PUT_NULL -> put(key, null, time);
                 case DELETE -> delete(key, time);
                 case GET -> assertThat(store.get(key)).isEqualTo(current.newest(key));
@@ -227,14 +179,10 @@ final class VersionedModelTest {
                 case VERSIONS -> versions(key, time, time + step.length - 5);
                 case SEAL -> seal();
                 case COMMIT -> commit();
-                case COMMIT_AT_ONCE -> {
-                    commit();
-                    seal();
-                    commit();
-                }
+                case COMMIT_AT_ONCE -> commitAtOnce();
                 case ROLLBACK -> rollback();
                 case RESTART -> restart();
-                case RESTORE -> restoreFromTheBegin();
+                case RESTORE -> restoreFromScratch();
             }
         }
 
@@ -259,10 +207,9 @@ final class VersionedModelTest {
         }
 
         private void versions(Bytes key, long from, long to) {
-            List<VersionedRecord<String>> expected = new ArrayList<>(current.between(key, from, to));
+            List<VersionedRecord<String>> expected = current.between(key, from, to);
             assertThat(found(key, from, to, true)).isEqualTo(expected);
-            Collections.reverse(expected);
-            assertThat(found(key, from, to, false)).isEqualTo(expected);
+            assertThat(found(key, from, to, false)).isEqualTo(expected.reversed());
         }
 
         private List<VersionedRecord<String>> found(Bytes key, long from, long to, boolean ascending) {
@@ -273,60 +220,12 @@ final class VersionedModelTest {
             return found;
         }
 
-        private void seal() {
-            if (sealed == null) {
-                stores.writeChanges((partition, timestamp, key, value, headers) ->
-                        sealedRecords.add(() -> log.partition(partition).record(key, value, timestamp)));
-                stores.seal();
-                sealed = current;
-            }
-        }
-
-        private void commit() {
-            if (sealed != null) {
-                sealedRecords.forEach(Runnable::run);
-                logged += sealedRecords.size();
-                Map<TopicPartition, Long> next = new HashMap<>();
-                if (!sealedRecords.isEmpty()) {
-                    next.put(CHANGELOG, logged);
-                    log.partition(CHANGELOG).invisible();
-                    logged++;
-                }
-                sealedRecords.clear();
-                stores.commit(next);
-                committed = sealed;
-                sealed = null;
-            }
-        }
-
-        private void rollback() {
-            stores.rollback();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-        }
-
-        private void restart() {
-            stores.close();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-            reopen();
-        }
-
-        private void restoreFromTheBegin() {
-            rollback();
-            stores.reset(STORE);
-            restore();
-        }
-
         @Override
-        public void close() {
+        void checkAll() {
             KEYS.forEach(key -> {
                 assertThat(store.get(key)).isEqualTo(current.newest(key));
                 versions(key, 0, Long.MAX_VALUE);
             });
-            stores.close();
         }
     }
 }

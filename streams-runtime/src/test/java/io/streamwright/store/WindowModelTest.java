@@ -1,27 +1,21 @@
 package io.streamwright.store;
 
+import static io.streamwright.store.ModelRun.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
-import io.streamwright.store.changelog.RestoreProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -33,14 +27,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 
 /** Under random operations, a window store agrees with a list of windows. */
 @Tag("slow")
 final class WindowModelTest {
-    private static final String STORE = "store";
     private static final long RETENTION_MS = 150_000;
     private static final long WINDOW_MS = 30_000;
     private static final long STEP_MS = 20_000;
@@ -115,19 +107,8 @@ final class WindowModelTest {
     }
 
     private static void check(BuiltInWindowStore supplier, List<Step> steps) throws IOException {
-        Path directory = InMemoryTempDir.create();
-        TaskSetup setup = new TaskSetup(directory)
-                .evictingIf(steps.size() % 2 == 0)
-                .flushLimits(TaskSetup.TINY_FLUSH_LIMITS)
-                .logged(Stores.windowStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()));
-        try (Run run = new Run(setup, supplier.retainDuplicates())) {
+        try (Run run = new Run(supplier, steps.size() % 2 == 0)) {
             steps.forEach(run::step);
-        } finally {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 
@@ -169,35 +150,15 @@ final class WindowModelTest {
     }
 
     /** The store and the model beside it. */
-    private static final class Run implements AutoCloseable {
-        private static final Content EMPTY = new Content(List.of(), -1);
-        private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
-
-        private final TaskSetup setup;
+    private static final class Run extends ModelRun<WindowStore<Bytes, byte[]>, Content> {
         private final boolean duplicates;
-        private final FakeLog log = new FakeLog().recordsPerPoll(4);
-        private final List<Runnable> sealedRecords = new ArrayList<>();
-        private TaskStores stores;
-        private WindowStore<Bytes, byte[]> store;
-        private Content committed = EMPTY;
-        private Content sealed;
-        private Content current = EMPTY;
-        private int writes;
-        private long logged;
 
-        Run(TaskSetup setup, boolean duplicates) {
-            this.setup = setup;
-            this.duplicates = duplicates;
-            log.partition(CHANGELOG);
-            reopen();
-        }
-
-        private void reopen() {
-            stores = setup.open();
-            try (SingleRestore process = new SingleRestore(log, stores, RestoreProgress.NONE)) {
-                while (!process.step()) {}
-            }
-            store = TaskSetup.store(stores, STORE);
+        Run(BuiltInWindowStore supplier, boolean evicts) throws IOException {
+            super(
+                    Stores.windowStoreBuilder(supplier, Serdes.Bytes(), Serdes.ByteArray()),
+                    evicts,
+                    new Content(List.of(), -1));
+            this.duplicates = supplier.retainDuplicates();
         }
 
         void step(Step step) {
@@ -206,7 +167,7 @@ final class WindowModelTest {
             long time = step.time * STEP_MS;
             long otherTime = step.otherTime * STEP_MS;
             switch (step.kind) {
-                case PUT, PUT_AGAIN -> put(key, time, "v" + writes++);
+                case PUT, PUT_AGAIN -> put(key, time, nextValue());
                 case DELETE -> put(key, time, null);
                 case FETCH -> fetch(key, time);
                 case FETCH_KEY -> fetchKey(key, time, otherTime);
@@ -216,14 +177,10 @@ final class WindowModelTest {
                     fetchKeys(null, otherKey, time, otherTime);
                 }
                 case FETCH_ALL -> fetchKeys(null, null, time, otherTime);
-                case ALL -> all();
+                case ALL -> checkAll();
                 case SEAL -> seal();
                 case COMMIT -> commit();
-                case COMMIT_AT_ONCE -> {
-                    commit();
-                    seal();
-                    commit();
-                }
+                case COMMIT_AT_ONCE -> commitAtOnce();
                 case ROLLBACK -> rollback();
                 case RESTART -> restart();
             }
@@ -248,7 +205,8 @@ final class WindowModelTest {
                     current.live(entry -> entry.key.equals(key) && from <= entry.start && entry.start <= to);
             assertThat(entries(store.fetch(key, from, to), start -> key, start -> start))
                     .isEqualTo(expected);
-            assertThat(reversed(entries(store.backwardFetch(key, from, to), start -> key, start -> start)))
+            assertThat(entries(store.backwardFetch(key, from, to), start -> key, start -> start)
+                            .reversed())
                     .isEqualTo(expected);
         }
 
@@ -264,7 +222,8 @@ final class WindowModelTest {
                     expected);
         }
 
-        private void all() {
+        @Override
+        void checkAll() {
             check(store.all(), store.backwardAll(), current.live(entry -> true));
         }
 
@@ -273,7 +232,7 @@ final class WindowModelTest {
                 KeyValueIterator<Windowed<Bytes>, byte[]> backward,
                 List<Entry> expected) {
             List<Entry> found = windows(forward);
-            assertThat(reversed(windows(backward))).isEqualTo(found);
+            assertThat(windows(backward).reversed()).isEqualTo(found);
             List<Entry> sorted = new ArrayList<>(found);
             sorted.sort(Comparator.comparing(Entry::key)); // stable: windows of one key come in the order of time
             assertThat(sorted).isEqualTo(expected);
@@ -301,59 +260,6 @@ final class WindowModelTest {
                 }
             }
             return entries;
-        }
-
-        private static List<Entry> reversed(List<Entry> entries) {
-            List<Entry> result = new ArrayList<>(entries);
-            Collections.reverse(result);
-            return result;
-        }
-
-        private void seal() {
-            if (sealed == null) {
-                stores.writeChanges((partition, timestamp, key, value, headers) ->
-                        sealedRecords.add(() -> log.partition(partition).record(key, value, timestamp)));
-                stores.seal();
-                sealed = current;
-            }
-        }
-
-        private void commit() {
-            if (sealed != null) {
-                sealedRecords.forEach(Runnable::run);
-                logged += sealedRecords.size();
-                Map<TopicPartition, Long> next = new HashMap<>();
-                if (!sealedRecords.isEmpty()) {
-                    next.put(CHANGELOG, logged);
-                    log.partition(CHANGELOG).invisible();
-                    logged++;
-                }
-                sealedRecords.clear();
-                stores.commit(next);
-                committed = sealed;
-                sealed = null;
-            }
-        }
-
-        private void rollback() {
-            stores.rollback();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-        }
-
-        private void restart() {
-            stores.close();
-            sealedRecords.clear();
-            sealed = null;
-            current = committed;
-            reopen();
-        }
-
-        @Override
-        public void close() {
-            all();
-            stores.close();
         }
     }
 }
