@@ -16,11 +16,6 @@ import org.apache.kafka.common.Uuid;
 public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map<String, Uuid> producers)
         implements ClientInstanceIds {
 
-    /**
-     * The empty set of client instance ids, for the embedded log or any other whose clients push no metrics to brokers.
-     */
-    static final InstanceIds NONE = new InstanceIds(Optional.empty(), Map.of(), Map.of());
-
     /** Creates a snapshot with immutable copies of the consumer and producer ids. */
     public InstanceIds {
         consumers = ImmutableMap.copyOf(consumers);

@@ -32,17 +32,13 @@ public interface LogClient extends AutoCloseable {
      *
      * @param isBounded whether the reader wants only records that exist already, so that no fetch should wait long for new ones
      */
-    default LogReader openReader(ReaderOptions options, boolean isBounded) {
-        return openReader(options);
-    }
+    LogReader openReader(ReaderOptions options, boolean isBounded);
 
     /** Hints that bounded readers with these options may read a topic later, so that a log can connect beforehand. Does not block. */
-    default void prepareReader(ReaderOptions options, String topic) {}
+    void prepareReader(ReaderOptions options, String topic);
 
     /** Returns whether brokers have recently held back records from this client's readers because of a quota. */
-    default boolean isThrottled() {
-        return false;
-    }
+    boolean isThrottled();
 
     /**
      * Opens a transactional producer. Like {@code initTransactions()}, it fences the previous producer with the same
@@ -63,14 +59,10 @@ public interface LogClient extends AutoCloseable {
      * @param moreTopics topics that it may have written; they need not exist
      * @param groupId the group whose offsets it may have committed
      */
-    default TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
-        return openWriter(options);
-    }
+    TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId);
 
     /** Returns the means to commit buffered tasks; empty if each task must have a writer from {@link #openWriter}. */
-    default Optional<GroupCommitSupport> groupCommit() {
-        return Optional.empty();
-    }
+    Optional<GroupCommitSupport> groupCommit();
 
     /**
      * Joins a group as a new member. This starts a new generation, and offset commits from older ones are rejected.
@@ -102,59 +94,35 @@ public interface LogClient extends AutoCloseable {
      * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the group has a live member and the log
      *     allows only one
      */
-    default GroupMembership join(MemberOptions options, GroupParticipant participant) {
-        SingleMemberRebalances alone = new SingleMemberRebalances(join(options), participant);
-        try {
-            alone.requestRound();
-        } catch (Throwable failure) {
-            alone.close();
-            throw failure;
-        }
-        return alone;
-    }
+    GroupMembership join(MemberOptions options, GroupParticipant participant);
 
     /**
      * Returns the client with which the engine reads and writes its own metadata about the application, such as the
      * list of its stores. This is normally the same client; a fault-injecting wrapper returns the client that it wraps,
      * so that the faults affect only processing. The caller does not close it.
      */
-    default LogClient forBookkeeping() {
-        return this;
-    }
+    LogClient forBookkeeping();
 
     /**
      * Returns an id that tells this log from any to which its offsets may be mirrored; empty if it has none. Within one log, a topic's id
      * changes only when the topic is recreated. The first call may block.
      */
-    default Optional<String> clusterId() {
-        return Optional.empty();
-    }
+    Optional<String> clusterId();
 
     /** Returns whether a group can have more than one member. */
-    default boolean hasSharedGroups() {
-        return false;
-    }
+    boolean hasSharedGroups();
 
     /**
      * Returns the executor for blocking calls to this client, so that they do not stall a stream thread or another
      * event loop. It uses separate threads, or the calling thread if calls return immediately.
      */
-    default Executor blockingCalls() {
-        return Runnable::run;
-    }
+    Executor blockingCalls();
 
     /**
      * Returns the client id of an open consumer that a thread uses for the given purpose, or an empty string if it has
      * none. A log without Kafka clients derives a name from the thread's.
      */
-    default String consumerClientId(String threadName, ReaderOptions.Purpose purpose) {
-        return threadName
-                + switch (purpose) {
-                    case INPUT -> "-consumer";
-                    case RESTORE -> "-restore-consumer";
-                    case GLOBAL -> "-global-consumer";
-                };
-    }
+    String consumerClientId(String threadName, ReaderOptions.Purpose purpose);
 
     /**
      * Returns the client instance ids under which brokers collect the metrics of this client and its readers and
@@ -162,9 +130,7 @@ public interface LogClient extends AutoCloseable {
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if an id is not available within the timeout
      */
-    default ClientInstanceIds clientInstanceIds(Duration timeout) {
-        return InstanceIds.NONE;
-    }
+    ClientInstanceIds clientInstanceIds(Duration timeout);
 
     /**
      * Lets the Kafka clients that are open now push an application's metrics to brokers that collect them (KIP-1076). Does
@@ -172,22 +138,16 @@ public interface LogClient extends AutoCloseable {
      *
      * @param globalThread the {@code thread-id} of the metrics that the global consumer pushes
      */
-    default void pushMetrics(Metrics registry, String globalThread) {}
+    void pushMetrics(Metrics registry, String globalThread);
 
     /** Returns the measurements of the log itself, such as its disk usage. An application calls this once. */
-    default List<LogGauge> gauges() {
-        return List.of();
-    }
+    List<LogGauge> gauges();
 
     /** Returns a live view of the metrics of the Kafka clients that this client has open. */
-    default Map<MetricName, ? extends Metric> clientMetrics() {
-        return Map.of();
-    }
+    Map<MetricName, ? extends Metric> clientMetrics();
 
     /** Returns the metrics of a group member and a producer that have done nothing; empty without such clients. */
-    default Map<MetricName, ? extends Metric> unusedClientMetrics() {
-        return Map.of();
-    }
+    Map<MetricName, ? extends Metric> unusedClientMetrics();
 
     /** Closes everything opened through this client and releases the log. Idempotent. */
     @Override

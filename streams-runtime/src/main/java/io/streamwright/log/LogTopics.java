@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -26,6 +25,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Admin operations on the topics, partition offsets and committed group offsets of a Kafka cluster or the embedded log.
  *
+ * <p>A method has a default only if that follows from the others on every log.
+ *
  * <p>Thread-safe. Calls may block for a round trip to the log, so avoid making them per record.
  */
 public interface LogTopics {
@@ -34,37 +35,33 @@ public interface LogTopics {
      * Returns whether source and sink topics must be created externally, so that an application creates only its
      * internal topics.
      */
-    default boolean areMadeByOthers() {
-        return false;
-    }
+    boolean areMadeByOthers();
 
     /**
      * Asks for a missing topic as a producer does, which makes brokers with {@code auto.create.topics.enable} create it.
      * Returns when the topic exists or the time is up. Other logs do nothing.
      */
-    default void demand(String topic, Duration maxWait) {}
+    void demand(String topic, Duration maxWait);
 
     /**
      * Ends each wait for the cluster's quota on creating and deleting partitions (KIP-599) once a condition is false. The call that has
      * waited then throws {@link org.apache.kafka.common.errors.ThrottlingQuotaExceededException}.
      */
-    default void waitForQuotaWhile(BooleanSupplier isWanted) {}
+    void waitForQuotaWhile(BooleanSupplier isWanted);
 
     /**
      * Keeps later lookups away from brokers that have lost their partitions and groups without knowing it. Call it before lookups that must
      * show all that was committed until now.
      */
-    default void forgetStaleBrokers() {}
+    void forgetStaleBrokers();
 
     /**
      * Finds out whether a partition does have an offset that a reader has reported as out of range, as a former leader does with its
-     * successor's records. The default is for logs without such leaders.
+     * successor's records.
      *
      * @param calls runs the blocking requests
      */
-    default CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
-        return CompletableFuture.completedFuture(false);
-    }
+    CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls);
 
     /** Returns the names of the topics that this client may describe. Others are left out without any sign. */
     Set<String> names();
@@ -76,14 +73,10 @@ public interface LogTopics {
     Optional<TopicSpec> describe(String topic);
 
     /** Returns an existing topic's overrides of the log's settings; empty if the request is refused or unsupported. */
-    default Optional<Map<String, String>> ownConfig(String topic) {
-        return describe(topic).map(TopicSpec::config);
-    }
+    Optional<Map<String, String>> ownConfig(String topic);
 
     /** As {@link #ownConfig}, with the inherited settings that the log reports. Any setting may be missing. */
-    default Optional<Map<String, String>> effectiveConfig(String topic) {
-        return ownConfig(topic);
-    }
+    Optional<Map<String, String>> effectiveConfig(String topic);
 
     /** Returns the current number of partitions by topic; topics that do not exist are left out. */
     default Map<String, Integer> partitionCounts(Collection<String> topics) {
@@ -119,11 +112,7 @@ public interface LogTopics {
     }
 
     /** Throws what {@link #create} would for a missing ACL, a policy or an existing topic, and changes nothing. */
-    default void checkCreation(TopicSpec spec) {
-        if (names().contains(spec.name())) {
-            throw new TopicExistsException("topic " + spec.name() + " exists already");
-        }
-    }
+    void checkCreation(TopicSpec spec);
 
     /**
      * Creates a topic unless it exists, and returns whether it was created. An existing topic keeps its partitions and
@@ -146,12 +135,10 @@ public interface LogTopics {
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
      */
-    default void growTo(String topic, int count) {
-        throw new UnsupportedOperationException("topic " + topic + " cannot get more partitions on this log");
-    }
+    void growTo(String topic, int count);
 
     /** Throws what {@link #growTo} would for a missing ACL or too many partitions, and changes nothing. */
-    default void checkGrowth(String topic, int count) {}
+    void checkGrowth(String topic, int count);
 
     /**
      * Changes some of a topic's settings. If the topic dates from a version of the embedded log that ignored compaction
@@ -162,18 +149,14 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; nothing was changed
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
      */
-    default void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
-        throw new UnsupportedOperationException("the settings of topic " + topic + " cannot be changed on this log");
-    }
+    void alterConfig(String topic, Map<String, String> set, Set<String> remove);
 
     /**
      * Returns a topic's compaction and retention settings that are not enforced yet, because it was created by an older
      * version of the embedded log that ignored them. They delete nothing until {@link #confirmConfig} is called. Empty
      * for all other topics.
      */
-    default Map<String, String> unconfirmedConfig(String topic) {
-        return Map.of();
-    }
+    Map<String, String> unconfirmedConfig(String topic);
 
     /**
      * Starts enforcing the compaction and retention settings of a topic that was created by an older version of the
@@ -182,7 +165,7 @@ public interface LogTopics {
      *
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; alter it first
      */
-    default void confirmConfig(String topic) {}
+    void confirmConfig(String topic);
 
     /**
      * Returns the log start offset of each partition.
@@ -200,13 +183,11 @@ public interface LogTopics {
 
     /**
      * Returns the high watermarks. Committed records can lie between the last stable offset and the high watermark,
-     * behind an open transaction. The default is for logs on which the two are always equal.
+     * behind an open transaction.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
-    default Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return stableOffsets(partitions);
-    }
+    Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
     /**
      * Returns the ids of topics (KIP-516). A topic of the same name has another id on another log, and after it was
@@ -214,44 +195,32 @@ public interface LogTopics {
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a topic does not exist
      */
-    default Map<String, Uuid> topicIds(Collection<String> topics) {
-        return Map.of();
-    }
+    Map<String, Uuid> topicIds(Collection<String> topics);
 
     /** Returns how long compaction keeps a topic's tombstones ({@code delete.retention.ms}); empty if it is not compacted. */
-    default OptionalLong tombstoneRetentionMs(String topic) {
-        return OptionalLong.empty();
-    }
+    OptionalLong tombstoneRetentionMs(String topic);
 
     /**
      * Returns the age by the log's clock at which a topic's records may be deleted, whatever the stream time is
      * ({@code retention.ms}); empty if there is none.
      */
-    default OptionalLong wallClockRetentionMs(String topic) {
-        return OptionalLong.empty();
-    }
+    OptionalLong wallClockRetentionMs(String topic);
 
     /**
      * Returns the age by the log's clock at which a topic's records may be compacted, whatever the stream time is
      * ({@code min.compaction.lag.ms}); empty if there is none.
      */
-    default OptionalLong wallClockCompactionLagMs(String topic) {
-        return OptionalLong.empty();
-    }
+    OptionalLong wallClockCompactionLagMs(String topic);
 
     /**
      * Returns, by partition, the offset below which compaction may have removed tombstones, so that a restore resuming
      * below it could miss deletions. An implementation that reports these offsets removes no further tombstones that an
      * assigned consumer has yet to read. Others return an empty map.
      */
-    default Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
-        return Map.of();
-    }
+    Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions);
 
     /** Returns, by partition, the offset up to which compaction has run; an empty map if the log does not tell. */
-    default Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
-        return Map.of();
-    }
+    Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions);
 
     /**
      * Returns an offset up to which compaction has removed nothing from a range of stable offsets. It is below {@code endOffset} only if
@@ -259,28 +228,20 @@ public interface LogTopics {
      *
      * @return empty if the log cannot tell
      */
-    default OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset) {
-        return OptionalLong.empty();
-    }
+    OptionalLong intactEndOffset(TopicPartition partition, long startOffset, long endOffset);
 
     /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
-    default boolean expiresOffsets() {
-        return false;
-    }
+    boolean expiresOffsets();
 
     /** Returns the most characters of metadata that a committed offset may have; empty if that cannot be found out. */
-    default OptionalInt maxOffsetMetadataLength() {
-        return OptionalInt.of(4096);
-    }
+    OptionalInt maxOffsetMetadataLength();
 
     /**
      * Returns what this client's ACLs allow on an existing topic, a group or the cluster, whose name is ignored.
      *
      * @return an empty set if even DESCRIBE is denied; an empty {@code Optional} if the log does not say
      */
-    default Optional<Set<AclOperation>> authorizedOperations(ResourceType type, String name) {
-        return Optional.of(Set.of(AclOperation.values()));
-    }
+    Optional<Set<AclOperation>> authorizedOperations(ResourceType type, String name);
 
     /** Returns false if this client's ACLs are known to forbid reading or writing an existing topic. */
     default boolean mayReadAndWrite(String topic) {
@@ -294,7 +255,7 @@ public interface LogTopics {
      *
      * @throws org.apache.kafka.common.errors.TransactionalIdAuthorizationException if the id is known to be denied
      */
-    default void checkWriter(String transactionalId) {}
+    void checkWriter(String transactionalId);
 
     /**
      * Returns the offsets that a group has committed; partitions without one are left out. It first {@linkplain #forgetStaleBrokers forgets
@@ -306,18 +267,9 @@ public interface LogTopics {
     Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId, Collection<TopicPartition> partitions);
 
     /**
-     * Returns all committed offsets of a group, regardless of pending transactions. The default implementation calls
-     * {@link #committedOffsets} for all partitions and propagates its exceptions.
+     * Returns all committed offsets of a group, regardless of pending transactions.
      */
-    default Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
-        return committedOffsets(
-                groupId,
-                names().stream()
-                        .flatMap(name -> describe(name).stream())
-                        .flatMap(topic -> IntStream.range(0, topic.partitions())
-                                .mapToObj(partition -> new TopicPartition(topic.name(), partition)))
-                        .toList());
-    }
+    Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId);
 
     /** Like {@link #lastCommittedOffsets(String)}, but only for the given partitions. */
     default Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(
@@ -328,42 +280,30 @@ public interface LogTopics {
     }
 
     /** Returns the ids of the groups that this client can see; none if the log cannot list them. */
-    default Set<String> groupIds() {
-        return Set.of();
-    }
+    Set<String> groupIds();
 
     /** Returns the partitions of each member of a group, by a name for people; none if the log does not describe groups. */
-    default Map<String, Set<TopicPartition>> groupMembers(String groupId) {
-        return Map.of();
-    }
+    Map<String, Set<TopicPartition>> groupMembers(String groupId);
 
     /**
      * Returns whether a group has members that are no instances of Streamwright, such as those of Kafka Streams or a command.
      *
      * @throws org.apache.kafka.common.errors.RebalanceInProgressException if that cannot be told now
      */
-    default boolean hasForeignMembers(String groupId) {
-        return false;
-    }
+    boolean hasForeignMembers(String groupId);
 
     /** Returns whether a group has members, without joining it. */
-    default boolean hasMembers(String groupId) {
-        return !groupMembers(groupId).isEmpty();
-    }
+    boolean hasMembers(String groupId);
 
     /**
      * Deletes a group with its offsets, if it exists.
      *
      * @throws org.apache.kafka.common.errors.GroupNotEmptyException if it has members
      */
-    default void deleteGroup(String groupId) {
-        throw new UnsupportedOperationException("group " + groupId + " cannot be deleted on this log");
-    }
+    void deleteGroup(String groupId);
 
     /** Returns whether {@link #groupIds} is known to be complete. */
-    default boolean listsAllGroups() {
-        return false;
-    }
+    boolean listsAllGroups();
 
     /**
      * Returns the racks of each partition's replicas. A partition is omitted if any replica has no rack, so the map is
@@ -371,9 +311,7 @@ public interface LogTopics {
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a topic does not exist
      */
-    default Map<TopicPartition, Set<String>> racks(Collection<TopicPartition> partitions) {
-        return Map.of();
-    }
+    Map<TopicPartition, Set<String>> racks(Collection<TopicPartition> partitions);
 
     /**
      * Returns each partition's first offset with a timestamp at or after the given one, or an offset past all records
@@ -385,33 +323,18 @@ public interface LogTopics {
 
     /**
      * Looks up an offset of each partition, with a separate result for each. The call may block for a round trip, but
-     * does not wait for an unavailable partition, whose result completes or fails later. The default is for logs whose
-     * partitions are always available.
+     * does not wait for an unavailable partition, whose result completes or fails later.
      *
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if a partition does not exist
      */
-    default Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
-            Collection<TopicPartition> partitions, OffsetQuery query) {
-        Map<TopicPartition, Long> offsets = switch (query.kind()) {
-            case START -> startOffsets(partitions);
-            case STABLE -> stableOffsets(partitions);
-            case END -> endOffsets(partitions);
-            case TIMESTAMP -> offsetsAt(partitions, query.timestampMs());
-        };
-        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
-        offsets.forEach((partition, offset) -> results.put(partition, CompletableFuture.completedFuture(offset)));
-        return results;
-    }
+    Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+            Collection<TopicPartition> partitions, OffsetQuery query);
 
     /** Returns how many replicas the partitions of an existing topic have. */
-    default int replicationFactor(String topic) {
-        return 1;
-    }
+    int replicationFactor(String topic);
 
     /** Returns whether the log can delete topics, rather than only their records. */
-    default boolean canDelete() {
-        return false;
-    }
+    boolean canDelete();
 
     /**
      * Deletes a topic and its committed offsets, and waits for the deletion.
@@ -419,10 +342,7 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
      * @throws UnsupportedOperationException if {@link #canDelete} is false
      */
-    default void delete(String topic) {
-        throw new UnsupportedOperationException(
-                "topic " + topic + " cannot be deleted on this log, only its records can");
-    }
+    void delete(String topic);
 
     /**
      * Requests deletion of the records before the given offsets, which may happen later. An offset below the log start
@@ -431,22 +351,16 @@ public interface LogTopics {
     void deleteRecordsBefore(Map<TopicPartition, Long> offsets);
 
     /** Returns the latest transaction of each transactional id that this client can see, sorted by id. */
-    default List<TransactionListing> transactions() {
-        throw new UnsupportedOperationException("this log cannot list its transactions");
-    }
+    List<TransactionListing> transactions();
 
     /** Returns false if the log cannot say how the last transaction of an id ended, so that skipped markers go unchecked. */
-    default boolean describesTransactions(String transactionalId) {
-        return true;
-    }
+    boolean describesTransactions(String transactionalId);
 
     /**
      * Returns the partitions that this client writes and that are known to lack the end marker of one of its
      * transactional ids, each with the cause and its remedy. Call it repeatedly: a block counts only once it has lasted.
      */
-    default Map<TopicPartition, String> skippedMarkers() {
-        return Map.of();
-    }
+    Map<TopicPartition, String> skippedMarkers();
 
     /**
      * Writes the end markers that brokers have skipped in a topic, where the coordinators prove the outcomes. It takes
@@ -456,9 +370,7 @@ public interface LogTopics {
      * @param report receives a line for each open transaction
      * @return whether all transactions that stay open are known to be running
      */
-    default boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report) {
-        return true;
-    }
+    boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report);
 
     /**
      * Writes the skipped marker of one transaction, with an outcome that an administrator has found out. It takes the ACLs of
@@ -468,9 +380,7 @@ public interface LogTopics {
      * @throws IllegalArgumentException if no open transaction begins at that offset, or its coordinator shows that it is running or
      *     had the other outcome
      */
-    default String endTransaction(TopicPartition partition, long firstOffset, boolean commits) {
-        throw new IllegalArgumentException("this log skips no markers, so none can be written to " + partition);
-    }
+    String endTransaction(TopicPartition partition, long firstOffset, boolean commits);
 
     /**
      * Copies an embedded log as of one instant, while it stays in use. The copy has every commit that was acknowledged
@@ -479,7 +389,5 @@ public interface LogTopics {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the target is neither missing nor empty
      * @throws UnsupportedOperationException if the log is not in a directory
      */
-    default void backup(Path target) {
-        throw new UnsupportedOperationException("only a log at an embedded:DIR address can be backed up");
-    }
+    void backup(Path target);
 }

@@ -5,13 +5,18 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TransactionListing;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.BrokerlessClient;
+import io.streamwright.log.client.BrokerlessTopics;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -34,7 +39,7 @@ import org.apache.kafka.common.Uuid;
  * @param createTopic creates the topics that the application asks for
  */
 record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic)
-        implements LogClient {
+        implements BrokerlessClient {
     @Override
     public LogTopics topics() {
         return new Topics();
@@ -53,6 +58,16 @@ record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<T
     @Override
     public Optional<GroupCommitSupport> groupCommit() {
         return log.groupCommit();
+    }
+
+    @Override
+    public Optional<String> clusterId() {
+        return log.clusterId();
+    }
+
+    @Override
+    public List<LogGauge> gauges() {
+        return log.gauges();
     }
 
     @Override
@@ -126,7 +141,7 @@ record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<T
         }
     }
 
-    private final class Topics implements LogTopics {
+    private final class Topics implements BrokerlessTopics {
         private final LogTopics topics = log.topics();
 
         private Map<TopicPartition, Long> fromLog(Map<TopicPartition, Long> logOffsets) {
@@ -176,6 +191,86 @@ record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<T
         @Override
         public int replicationFactor(String topic) {
             return topics.replicationFactor(topic);
+        }
+
+        @Override
+        public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+            topics.alterConfig(topic, set, remove);
+        }
+
+        @Override
+        public void backup(Path target) {
+            topics.backup(target);
+        }
+
+        @Override
+        public void checkCreation(TopicSpec spec) {
+            topics.checkCreation(spec);
+        }
+
+        @Override
+        public void checkGrowth(String topic, int count) {
+            topics.checkGrowth(topic, count);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+            return fromLog(topics.compactedOffsets(partitions));
+        }
+
+        @Override
+        public void confirmConfig(String topic) {
+            topics.confirmConfig(topic);
+        }
+
+        @Override
+        public void delete(String topic) {
+            topics.delete(topic);
+        }
+
+        @Override
+        public void deleteGroup(String groupId) {
+            topics.deleteGroup(groupId);
+        }
+
+        @Override
+        public Set<String> groupIds() {
+            return topics.groupIds();
+        }
+
+        @Override
+        public void growTo(String topic, int count) {
+            topics.growTo(topic, count);
+        }
+
+        @Override
+        public boolean hasMembers(String groupId) {
+            return topics.hasMembers(groupId);
+        }
+
+        @Override
+        public boolean listsAllGroups() {
+            return topics.listsAllGroups();
+        }
+
+        @Override
+        public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+            return fromLog(topics.tombstoneHorizons(partitions));
+        }
+
+        @Override
+        public OptionalLong tombstoneRetentionMs(String topic) {
+            return topics.tombstoneRetentionMs(topic);
+        }
+
+        @Override
+        public List<TransactionListing> transactions() {
+            return topics.transactions();
+        }
+
+        @Override
+        public Map<String, String> unconfirmedConfig(String topic) {
+            return topics.unconfirmedConfig(topic);
         }
 
         @Override

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.metrics.Metrics;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
 final class FaultyLogClient implements LogClient {
@@ -117,6 +118,16 @@ final class FaultyLogClient implements LogClient {
     @Override
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         return log.clientInstanceIds(timeout);
+    }
+
+    @Override
+    public void pushMetrics(Metrics registry, String globalThread) {
+        log.pushMetrics(registry, globalThread);
+    }
+
+    @Override
+    public Map<MetricName, ? extends Metric> unusedClientMetrics() {
+        return log.unusedClientMetrics();
     }
 
     @Override

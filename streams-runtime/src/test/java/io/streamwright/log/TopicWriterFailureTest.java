@@ -133,7 +133,7 @@ final class TopicWriterFailureTest {
     }
 
     /** A log in memory whose writers fail when told to. */
-    private static final class FailingLog implements LogClient {
+    private static final class FailingLog implements PartialClient {
         private final LogClient real;
         private final Queue<KafkaException> commitFailures = new ArrayDeque<>();
         private final Queue<KafkaException> lostResponses = new ArrayDeque<>();

@@ -10,6 +10,7 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.PartialClient;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -136,7 +137,7 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         rebalances.shutdown();
     }
 
-    private final class Client implements LogClient {
+    private final class Client implements PartialClient {
         private final LogClient log;
 
         Client(LogClient log) {

@@ -4,12 +4,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.PartialClient;
+import io.streamwright.log.PartialTopics;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
@@ -41,7 +42,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.header.Header;
 
 /** A log that holds what a test puts there, offset by offset. */
-final class FakeLog implements LogClient {
+final class FakeLog implements PartialClient {
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private int recordsPerPoll = 3;
@@ -185,7 +186,7 @@ final class FakeLog implements LogClient {
     @Override
     public void close() {}
 
-    private final class Topics implements LogTopics {
+    private final class Topics implements PartialTopics {
         @Override
         public Set<String> names() {
             throw new UnsupportedOperationException();
@@ -259,7 +260,7 @@ final class FakeLog implements LogClient {
         @Override
         public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
                 Collection<TopicPartition> asked, OffsetQuery query) {
-            var results = new HashMap<>(LogTopics.super.requestOffsets(asked, query));
+            var results = new HashMap<>(PartialTopics.super.requestOffsets(asked, query));
             results.replaceAll(leaderless::getOrDefault);
             return results;
         }

@@ -2,10 +2,11 @@ package io.streamwright.transaction;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.PartialClient;
+import io.streamwright.log.PartialTopics;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /** A log that records every transaction call and responds as the test has scripted. */
-public final class ScriptedLog implements LogClient, LogTopics, GroupMembership {
+public final class ScriptedLog implements PartialClient, PartialTopics, GroupMembership {
     final List<String> calls = new ArrayList<>();
     final Deque<KafkaException> openFailures = new ArrayDeque<>();
     final Deque<KafkaException> beginFailures = new ArrayDeque<>();

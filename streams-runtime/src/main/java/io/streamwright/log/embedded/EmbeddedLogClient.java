@@ -2,7 +2,6 @@ package io.streamwright.log.embedded;
 
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
@@ -10,6 +9,7 @@ import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.BrokerlessClient;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.LeaveGroup;
 import io.streamwright.log.embedded.group.GroupMember;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /** A client of an embedded log. Thread-safe. */
-final class EmbeddedLogClient implements LogClient {
+final class EmbeddedLogClient implements BrokerlessClient {
     private final EmbeddedLog log;
     private final Runnable release;
     private final List<LogGauge> gauges;

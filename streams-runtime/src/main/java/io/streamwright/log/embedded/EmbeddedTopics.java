@@ -2,10 +2,10 @@ package io.streamwright.log.embedded;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.BrokerlessTopics;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.TopicOperations;
 import io.streamwright.log.embedded.read.CommittedReader;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Topic and offset operations of the embedded log. Topic descriptions and partition offsets are read on the caller's
  * thread; changes and group offsets are requests to the log's event loop.
  */
-record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
+record EmbeddedTopics(EmbeddedLog log) implements BrokerlessTopics {
     private static final int MAX_NAME_LENGTH = 249;
     /**
      * The maximum number of partitions of a topic. Each partition costs memory for as long as the log is open, even if

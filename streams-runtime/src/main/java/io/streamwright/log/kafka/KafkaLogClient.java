@@ -10,6 +10,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.InstanceIds;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogGauge;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
@@ -374,6 +375,16 @@ final class KafkaLogClient implements LogClient {
             }
             return all;
         });
+    }
+
+    @Override
+    public LogClient forBookkeeping() {
+        return this;
+    }
+
+    @Override
+    public List<LogGauge> gauges() {
+        return List.of();
     }
 
     @Override

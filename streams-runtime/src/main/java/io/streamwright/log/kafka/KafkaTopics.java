@@ -17,6 +17,7 @@ import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -693,6 +694,29 @@ record KafkaTopics(
         } catch (GroupAuthorizationException refused) {
             throw acls.explainGroup(refused, groupId);
         }
+    }
+
+    @Override
+    public Map<String, String> unconfirmedConfig(String topic) {
+        return Map.of();
+    }
+
+    @Override
+    public void confirmConfig(String topic) {}
+
+    @Override
+    public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+        return Map.of();
+    }
+
+    @Override
+    public Map<TopicPartition, Long> compactedOffsets(Collection<TopicPartition> partitions) {
+        return Map.of();
+    }
+
+    @Override
+    public void backup(Path target) {
+        throw new UnsupportedOperationException("only a log at an embedded:DIR address can be backed up");
     }
 
     @Override

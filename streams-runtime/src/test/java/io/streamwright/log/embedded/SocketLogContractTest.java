@@ -7,6 +7,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.PartialClient;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -21,7 +22,7 @@ final class SocketLogContractTest extends SharedLogContractTest {
     protected LogClient open() {
         LogClient owner = super.open();
         LogClient remote = new SharedDirectory(directory).client(this::openLog, owner::close);
-        return new LogClient() {
+        return new PartialClient() {
             @Override
             public LogTopics topics() {
                 return remote.topics();

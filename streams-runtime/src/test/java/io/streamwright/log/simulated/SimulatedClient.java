@@ -3,10 +3,10 @@ package io.streamwright.log.simulated;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.PartialClient;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** The connection of one process to the cluster. While it is paused, and once it is dead, it sends and receives nothing. */
-public final class SimulatedClient implements LogClient, GroupCommitSupport {
+public final class SimulatedClient implements PartialClient, GroupCommitSupport {
     private final SimulatedCluster cluster;
     private final String instanceId;
     private final List<SimulatedWriter> writers = new ArrayList<>();

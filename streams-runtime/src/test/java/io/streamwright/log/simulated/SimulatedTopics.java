@@ -2,8 +2,8 @@ package io.streamwright.log.simulated;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.PartialTopics;
 import io.streamwright.log.TopicSpec;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /** The topics of the cluster, and the admin requests for them. */
-final class SimulatedTopics implements LogTopics {
+final class SimulatedTopics implements PartialTopics {
     private final Offsets offsets;
     private final Map<String, Group> groups;
     private final Map<String, TopicSpec> specs = new TreeMap<>();

@@ -10,6 +10,7 @@ import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.BrokerlessClient;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.Request;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** A client of an embedded log that works whether this process or another has the log's directory open. Thread-safe. */
-final class SharedClient implements LogClient {
+final class SharedClient implements BrokerlessClient {
     private final Path directory;
     private final Supplier<Connection> connector;
     private final Supplier<Optional<Ownership>> ownership;

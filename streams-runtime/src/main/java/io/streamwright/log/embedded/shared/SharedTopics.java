@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded.shared;
 
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.BrokerlessTopics;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.Request;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Sends admin operations to the process that has the embedded log open. Thread-safe: each call has its own connection.
  */
-record SharedTopics(Supplier<Connection> connector) implements LogTopics {
+record SharedTopics(Supplier<Connection> connector) implements BrokerlessTopics {
     @Override
     public Set<String> names() {
         return OwnerLink.call(connector, Request.NAMES, Request.None.NONE);

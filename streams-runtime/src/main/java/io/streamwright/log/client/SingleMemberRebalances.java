@@ -1,5 +1,9 @@
-package io.streamwright.log;
+package io.streamwright.log.client;
 
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.MemberOptions;
 import java.util.Map;
 
 /**

@@ -1,0 +1,23 @@
+package io.streamwright.log;
+
+import io.streamwright.log.client.BrokerlessClient;
+import java.util.List;
+import java.util.Optional;
+
+/** For a test's log, which implements only what its tests need. */
+public interface PartialClient extends BrokerlessClient {
+    @Override
+    default Optional<GroupCommitSupport> groupCommit() {
+        return Optional.empty();
+    }
+
+    @Override
+    default Optional<String> clusterId() {
+        return Optional.empty();
+    }
+
+    @Override
+    default List<LogGauge> gauges() {
+        return List.of();
+    }
+}
