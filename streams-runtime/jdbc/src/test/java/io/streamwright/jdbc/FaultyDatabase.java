@@ -1,6 +1,7 @@
 package io.streamwright.jdbc;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.harness.database.LocalDatabase;
 import io.streamwright.harness.database.LossyProxy;
@@ -185,11 +186,16 @@ final class FaultyDatabase implements AutoCloseable {
     /** Kills the server and starts it again. MariaDB loses up to a second of commits. */
     void crash(Runnable meanwhile) throws IOException, InterruptedException {
         if (product == Product.MARIADB) {
-            sql.execute("FLUSH ENGINE LOGS"); // or a trouble that has ended could return
+            // Or a trouble that has ended could return. The flush does nothing at the server's own setting.
+            String flushes = "SET GLOBAL innodb_flush_log_at_trx_commit = ";
+            sql.execute(flushes + 1, "FLUSH ENGINE LOGS", flushes + 0);
         }
         meanwhile.run();
         server().kill();
         server().restart();
+        assertThat(sql.query("SELECT kind FROM trouble"))
+                .as("troubles that have returned")
+                .isEmpty();
     }
 
     private LocalDatabase server() throws IOException, InterruptedException {
