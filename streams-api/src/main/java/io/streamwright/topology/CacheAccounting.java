@@ -16,4 +16,7 @@ public interface CacheAccounting {
 
     /** Returns an empty cache for the updates of the processor's table. */
     <K, V> UpdateCache<K, V> createUpdateCache();
+
+    /** Returns an empty map for the updates that a table without a cache must hold back. */
+    <K, V> UpdateMap<K, V> createUpdateMap();
 }

@@ -34,6 +34,11 @@ public interface StoredRow<K, V> {
         return value == null ? 0 : value.length;
     }
 
+    /** Returns the same row without a value that it keeps as an object, if its serialized form has that value. */
+    default StoredRow<K, V> withoutObject() {
+        return this;
+    }
+
     /** Returns the timestamp of a row that exists. */
     default long timestamp() {
         return Objects.requireNonNull(read()).timestamp();

@@ -42,7 +42,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     private int lastSerial;
 
     /** The older updates; null while all are on the heap. */
-    private @Nullable SpilledEntries spilled;
+    private @Nullable SpilledUpdates<K, V> spilled;
 
     private long spilledBytes;
 
@@ -61,8 +61,8 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     @Override
     public boolean merge(HeldUpdate<K, V> update) {
-        long spillable = updates.packedBytes() + (long) slots.size() * BYTES_PER_UPDATE;
-        if (!isPinned && account.mustSpill(spillable, spilled != null)) {
+        long heapBytes = updates.bytes() + (long) slots.size() * BYTES_PER_UPDATE;
+        if (!isPinned && account.mustSpill(heapBytes, spilled != null)) {
             spill();
         }
         HeldUpdate<K, V> older =
@@ -73,20 +73,21 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
         return isNew && older == null;
     }
 
-    private SpilledEntries spill() {
+    private SpilledUpdates<K, V> spill() {
         undo.giveUp(); // its steps have addresses on the heap
-        if (spilled == null) {
-            spilled = spills.newEntries();
-        }
-        spilled.add(writer -> {
+        SpilledUpdates<K, V> onDisk = spilled == null ? new SpilledUpdates<>(spills.newEntries()) : spilled;
+        spilled = onDisk;
+        onDisk.entries.add(writer -> {
             for (long serialAndEntry : inOrder()) {
-                updates.spill((int) serialAndEntry, writer);
+                HeldUpdate<K, V> update = updates.get((int) serialAndEntry);
+                onDisk.write(writer, Bytes.wrap(update.after().id()), update);
             }
         });
-        spilledBytes += updates.packedBytes();
-        updates.clear();
+        spilledBytes += updates.bytes();
+        updates.arena.recycle();
+        updates = new UpdatePacker<>(updates.packedBytes());
         clearSlots();
-        return spilled;
+        return onDisk;
     }
 
     private void clearSlots() {
@@ -99,8 +100,11 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     }
 
     private @Nullable HeldUpdate<K, V> findSpilled(StoredRow<K, V> row) {
-        SpilledEntries.Entry entry = spilled == null ? null : spilled.get(Bytes.wrap(row.id()));
-        return entry == null || entry.serial() <= drainedSerial ? null : updates.get(entry);
+        if (spilled == null) {
+            return null;
+        }
+        SpilledEntries.Entry entry = spilled.entries.get(Bytes.wrap(row.id()));
+        return entry == null || entry.serial() <= drainedSerial ? null : spilled.read(entry);
     }
 
     private boolean mergeOnHeap(HeldUpdate<K, V> update) {
@@ -169,9 +173,10 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     @Override
     public void replaceRows(UnaryOperator<StoredRow<K, V>> replace) {
         if (spilled != null) {
-            spill().forEachInOrder(entry -> {
+            SpilledUpdates<K, V> onDisk = spill();
+            onDisk.entries.forEachInOrder(entry -> {
                 if (entry.serial() > drainedSerial) {
-                    HeldUpdate<K, V> update = updates.get(entry);
+                    HeldUpdate<K, V> update = onDisk.read(entry);
                     merge(update.withRows(update.before(), replace.apply(update.after())));
                 }
             });
@@ -193,12 +198,13 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     }
 
     private void drainSpilled(Consumer<HeldUpdate<K, V>> action) {
-        SpilledEntries entries = spill();
+        SpilledUpdates<K, V> onDisk = spill();
+        SpilledEntries entries = onDisk.entries;
         long endSerial = entries.lastSerial();
         entries.forEachInOrder(entry -> {
             if (entry.serial() > drainedSerial) {
                 drainedSerial = entry.serial();
-                HeldUpdate<K, V> update = updates.get(entry);
+                HeldUpdate<K, V> update = onDisk.read(entry);
                 if (!isWaiting(slots.get(slotOf(update.after())))) {
                     action.accept(update);
                 }
@@ -264,12 +270,12 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
     }
 
     private void dropSpilled() {
-        SpilledEntries onDisk = spilled;
+        SpilledUpdates<K, V> onDisk = spilled;
         spilled = null;
         spilledBytes = 0;
         drainedSerial = 0;
         if (onDisk != null) {
-            onDisk.close();
+            onDisk.entries.close();
         }
     }
 }

@@ -18,6 +18,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
+import io.streamwright.store.committed.PersistentStorageProvider;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.snapshot.Snapshots;
@@ -26,6 +27,7 @@ import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.CommitInFlight;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
+import io.streamwright.topology.UpdateMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,7 +61,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskStores implements AutoCloseable {
     /** Name of the lock file in a task's directory. */
-    public static final String LOCK_FILE = ".lock";
+    public static final String LOCK_FILE = PersistentStorageProvider.LOCK_FILE;
 
     private static final Logger LOG = LoggerFactory.getLogger(TaskStores.class);
 
@@ -84,6 +86,7 @@ public final class TaskStores implements AutoCloseable {
     // Concurrent: metrics read it.
     private final List<PackedUpdates<?, ?>> caches = new CopyOnWriteArrayList<>();
 
+    private final List<UpdateMap<?, ?>> updateMaps = new ArrayList<>();
     private final PeriodicFlush flushes;
     /** Whether a transaction has started to commit, and its writes have not been applied or rolled back yet. */
     private boolean sealed;
@@ -566,10 +569,19 @@ public final class TaskStores implements AutoCloseable {
         return cache;
     }
 
-    /** Frees the record caches, whose processors have closed. */
+    /** Returns an empty map for a table's updates. It serves until {@link #discardCaches}. */
+    public <K, V> UpdateMap<K, V> newUpdateMap() {
+        var map = new SpillingUpdateMap<K, V>(spills);
+        updateMaps.add(map);
+        return map;
+    }
+
+    /** Frees the record caches and update maps, whose processors have closed. */
     public void discardCaches() {
         caches.forEach(PackedUpdates::discard);
         caches.clear();
+        updateMaps.forEach(UpdateMap::clear);
+        updateMaps.clear();
     }
 
     /** Returns the estimated size of uncommitted writes and cached updates. */
@@ -733,6 +745,7 @@ public final class TaskStores implements AutoCloseable {
         customs.values().forEach(custom -> steps.add(custom::close));
         stores.values().forEach(store -> steps.add(() -> store.bytes().close(options.taskId())));
         steps.add(this::discardCaches);
+        steps.add(spills::close);
         // In reverse, so that the directory lock is released last.
         Lists.reverse(storages).forEach(storage -> steps.add(storage::close));
         LastSteps.take(steps);

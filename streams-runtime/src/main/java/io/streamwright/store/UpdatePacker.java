@@ -2,7 +2,6 @@ package io.streamwright.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.bytes.FieldBytes;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
@@ -10,12 +9,10 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.memory.EntryArena;
-import io.streamwright.store.spill.SpilledEntries;
 import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.StoredRow;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the updates of one table in the pooled chunks of an arena, each as an entry under its row's id. The rows and the headers vary in
  * length, and so are writes without a key.
  *
- * <p>An update stays an object if a part of it has no packed form, such as a live aggregate or a row of a versioned store. Such an
- * update also stays on the heap when its entry spills.
+ * <p>An update stays an object if a part of it has no packed form, such as a live aggregate or a row of a versioned store.
  *
  * <p>Not thread-safe.
  */
@@ -54,10 +50,8 @@ final class UpdatePacker<K, V> {
     private static final int FIELD_BYTES = 64;
 
     private static final int ABSENT = -1;
-    private static final List<Class<? extends Window>> WINDOWS = List.of(TimeWindow.class, SessionWindow.class);
+    static final List<Class<? extends Window>> WINDOWS = List.of(TimeWindow.class, SessionWindow.class);
     private static final byte[] EMPTY = {};
-
-    private static final int[] VARYING_FIELDS = {BEFORE, AFTER, HEADERS};
 
     private final List<TopicPartition> sources = new ArrayList<>();
     private final List<HeldUpdate<K, V>> objects = new ArrayList<>();
@@ -80,7 +74,7 @@ final class UpdatePacker<K, V> {
         return packedBytes() + objectBytes;
     }
 
-    /** Returns the part of {@link #bytes} that can spill. */
+    /** Returns the part of {@link #bytes} that is in the arena. */
     long packedBytes() {
         return idBytes + writes.bytes();
     }
@@ -200,85 +194,27 @@ final class UpdatePacker<K, V> {
         if (object != ABSENT) {
             return objects.get(object);
         }
-        return unpack(
-                arena.key(entry),
-                arena.chunk(entry),
-                arena.valueStart(entry),
-                getBytes(entry, BEFORE),
-                getBytes(entry, AFTER),
-                getBytes(entry, HEADERS));
-    }
-
-    /** Copies an entry to disk: its fields, and then those that vary, each with its length. */
-    void spill(int entry, SpilledEntries.Writer writer) {
-        List<byte @Nullable []> parts = new ArrayList<>();
-        int size = FIELD_BYTES;
-        for (int field : VARYING_FIELDS) {
-            byte[] part = getBytes(entry, field);
-            parts.add(part);
-            size += Integer.BYTES + (part == null ? 0 : part.length);
-        }
-        ByteBuffer content = writer.add(Bytes.wrap(arena.key(entry)), size)
-                .put(arena.chunk(entry), arena.valueStart(entry), FIELD_BYTES);
-        parts.forEach(part -> FieldBytes.put(content, part));
-    }
-
-    /** Forgets the entries on the heap. Those that have spilled stay readable. */
-    void clear() {
-        arena.recycle();
-        idBytes = 0;
-        writes = new PackedWrites(writes.bytes());
-        arena = writes.arena;
-    }
-
-    /** Returns the update of an entry that this packer has spilled. */
-    HeldUpdate<K, V> get(SpilledEntries.Entry spilled) {
-        ByteBuffer content = spilled.content();
-        int start = content.position();
-        int object = KeyBytes.intAt(spilled.stored(), start + OBJECT);
-        if (object != ABSENT) {
-            return objects.get(object);
-        }
-        content.position(start + FIELD_BYTES);
-        return unpack(
-                spilled.key().get(),
-                spilled.stored(),
-                start,
-                FieldBytes.readBytes(content),
-                FieldBytes.readBytes(content),
-                FieldBytes.readBytes(content));
-    }
-
-    private HeldUpdate<K, V> unpack(
-            byte[] id,
-            byte[] fields,
-            int start,
-            byte @Nullable [] before,
-            byte @Nullable [] after,
-            byte @Nullable [] headers) {
-        Window window = windowOf(fields, start);
-        int source = KeyBytes.intAt(fields, start + SOURCE);
-        int keyLength = KeyBytes.intAt(fields, start + KEY_LENGTH);
+        byte[] id = arena.key(entry);
+        byte[] headers = getBytes(entry, HEADERS);
+        int windowClass = getInt(entry, WINDOW_CLASS);
+        Window window = windowClass == ABSENT
+                ? null
+                : window(windowClass, getLong(entry, WINDOW_START), getLong(entry, WINDOW_END));
+        int source = getInt(entry, SOURCE);
+        int keyLength = getInt(entry, KEY_LENGTH);
         Bytes key = Bytes.wrap(keyLength == ABSENT ? id : Arrays.copyOf(id, keyLength));
         Window ofRows = keyLength == ABSENT ? null : window;
         return new HeldUpdate<>(
-                row(key, before, ofRows, id),
-                row(key, after, ofRows, id),
+                row(key, getBytes(entry, BEFORE), ofRows, id),
+                row(key, getBytes(entry, AFTER), ofRows, id),
                 window,
-                KeyBytes.longAt(fields, start + TIMESTAMP),
+                getLong(entry, TIMESTAMP),
                 headers == null ? null : new RecordHeaders(ValueLayout.HEADERS.headers(headers, LogRecord.NO_HEADERS)),
-                source == ABSENT
-                        ? null
-                        : new SourceRecord(sources.get(source), KeyBytes.longAt(fields, start + OFFSET)));
+                source == ABSENT ? null : new SourceRecord(sources.get(source), getLong(entry, OFFSET)));
     }
 
-    private static @Nullable Window windowOf(byte[] fields, int start) {
-        int windowClass = KeyBytes.intAt(fields, start + WINDOW_CLASS);
-        if (windowClass == ABSENT) {
-            return null;
-        }
-        long startMs = KeyBytes.longAt(fields, start + WINDOW_START);
-        long endMs = KeyBytes.longAt(fields, start + WINDOW_END);
+    /** Returns a window, given the index of its class in {@link #WINDOWS}. */
+    static Window window(int windowClass, long startMs, long endMs) {
         return WINDOWS.get(windowClass) == TimeWindow.class
                 ? new TimeWindow(startMs, endMs)
                 : new SessionWindow(startMs, endMs);
@@ -321,6 +257,10 @@ final class UpdatePacker<K, V> {
 
     private void setInt(int entry, int field, int value) {
         KeyBytes.setInt(arena.chunk(entry), arena.valueStart(entry) + field, value);
+    }
+
+    private long getLong(int entry, int field) {
+        return KeyBytes.longAt(arena.chunk(entry), arena.valueStart(entry) + field);
     }
 
     private void setLong(int entry, int field, long value) {

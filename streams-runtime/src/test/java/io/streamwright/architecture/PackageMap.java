@@ -43,7 +43,7 @@ final class PackageMap {
             log           : . errors loop metrics
             log.embedded  : . errors loop lock rocksdb metrics log
             log.kafka     : . errors loop lock metrics log
-            store         : PUBLIC topology loop metrics log
+            store         : PUBLIC topology loop lock metrics log
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store

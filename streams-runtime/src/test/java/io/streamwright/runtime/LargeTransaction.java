@@ -19,6 +19,7 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.Stores;
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Bytes;
 
 /** The process of {@link LargeTransactionTest}. It prints a line where it is to be killed, and another when it has checked all rows. */
 final class LargeTransaction {
@@ -61,6 +63,10 @@ final class LargeTransaction {
         PUNCTUATION,
         /** The same in the store of a cached table. */
         PUNCTUATION_IN_A_TABLE,
+        /** The same in the store of a table that has no cache, and that a join looks up. */
+        PUNCTUATION_IN_AN_UNCACHED_TABLE,
+        /** The same in an in-memory store, which fits on the heap only once. */
+        PUNCTUATION_IN_MEMORY,
         /** Small records delete all cached rows of 100 kB. */
         DELETIONS
     }
@@ -118,7 +124,11 @@ final class LargeTransaction {
             await().atMost(PATIENCE).pollInSameThread().until(() -> isFinished(app));
             checkStore(store(app));
         }
-        checkTopic(work == Work.PUNCTUATION ? id + "-" + STORE + "-changelog" : output());
+        checkTopic(hasNoTable() ? id + "-" + STORE + "-changelog" : output());
+    }
+
+    private boolean hasNoTable() {
+        return work == Work.PUNCTUATION || work == Work.PUNCTUATION_IN_MEMORY;
     }
 
     private String input() {
@@ -141,9 +151,22 @@ final class LargeTransaction {
                     .to(output());
             return builder.build();
         }
-        if (work == Work.PUNCTUATION) {
+        if (hasNoTable()) {
             builder.addStateStore(Stores.timestampedKeyValueStoreBuilder(
-                    Stores.persistentTimestampedKeyValueStore(STORE), Serdes.String(), Serdes.String()));
+                    work == Work.PUNCTUATION
+                            ? Stores.persistentTimestampedKeyValueStore(STORE)
+                            : Stores.inMemoryKeyValueStore(STORE),
+                    Serdes.String(),
+                    Serdes.String()));
+        } else if (work == Work.PUNCTUATION_IN_AN_UNCACHED_TABLE) {
+            KStream<String, String> none = orders.filter((_, _) -> false);
+            none.toTable(Materialized.as("other"))
+                    .outerJoin(
+                            none.toTable(Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as(STORE)
+                                    .withCachingDisabled()),
+                            (_, row) -> row)
+                    .toStream()
+                    .to(output());
         } else {
             orders.filter((_, _) -> false)
                     .groupByKey()

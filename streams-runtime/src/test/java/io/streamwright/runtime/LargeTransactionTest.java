@@ -53,6 +53,18 @@ final class LargeTransactionTest {
     }
 
     @Test
+    @LongRuns.Only
+    void punctuationRewritesAnUncachedTable_finishesAfterAKillAndARewind() throws Exception {
+        killAndRewind(embedded(), Work.PUNCTUATION_IN_AN_UNCACHED_TABLE);
+    }
+
+    @Test
+    @LongRuns.Only
+    void punctuationRewritesAnInMemoryStore_finishesAfterAKillAndARewind() throws Exception {
+        killAndRewind(embedded(), Work.PUNCTUATION_IN_MEMORY);
+    }
+
+    @Test
     void smallRecordsDeleteCachedRows_finishAfterAKillAndARewind() throws Exception {
         killAndRewind(embedded(), Work.DELETIONS);
     }
@@ -99,7 +111,11 @@ final class LargeTransactionTest {
     }
 
     private void runUntil(String line, String log, Work work, Fault fault) throws IOException {
-        int rows = MEGABYTES * (work == Work.DELETIONS ? 10 : 1_000);
+        int rows = switch (work) {
+            case DELETIONS -> MEGABYTES * 10;
+            case PUNCTUATION_IN_MEMORY -> 100_000;
+            default -> MEGABYTES * 1_000;
+        };
         ProcessBuilder prepared = JavaProcess.prepare(
                 directory.resolve("process"),
                 LargeTransaction.class,

@@ -22,11 +22,14 @@ import io.streamwright.topology.SourceRecord;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.UndoLog;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +156,62 @@ final class PackedUpdatesTest {
             assertThat(cache.bytes()).isZero();
             assertThat(budget.usedBytes()).isZero();
             assertThat(directory.resolve("uncommitted")).isEmptyDirectory();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void spilledMap_hasTheLastUpdateOfEachKey_andLeavesNothing(Kind kind) {
+        assertMapSpills(kind.store(), kind.keys);
+    }
+
+    @Test
+    void spilledMapOfVersions_hasTheLastUpdateOfEachKey() {
+        assertMapSpills(
+                Stores.versionedKeyValueStoreBuilder(
+                        Stores.persistentVersionedKeyValueStore(STORE, DAY), Serdes.String(), Serdes.String()),
+                Kind.ROWS.keys);
+    }
+
+    /** The area is not open, as in a task with only in-memory stores. */
+    private void assertMapSpills(StoreBuilder<?> builder, IntFunction<Object> keys) {
+        var budget = new SpillBudget(4_000);
+        var spills = new SpillArea(TaskSetup.TASK, directory.resolve("other"), budget);
+        var map = new SpillingUpdateMap<Object, String>(spills);
+        Map<Bytes, HeldUpdate<Object, String>> last = new HashMap<>();
+        var setup = new TaskSetup(directory);
+        setup.headers = headers();
+        try (TaskStores stores = setup.logged(builder).open()) {
+            store = TaskSetup.store(stores, STORE);
+            for (int step = 0; step < 100; step++) {
+                Bytes id = Bytes.wrap(new byte[] {(byte) random.nextInt(KEYS)});
+                last.put(id, update(keys.apply(step % 9), step % 4 == 0 ? null : "v" + step, headers(), origin()));
+                map.put(id, last.get(id));
+            }
+
+            assertThat(directory.resolve("other/uncommitted")).isNotEmptyDirectory();
+            last.forEach((id, update) -> assertThat(contentOf(map.get(id))).isEqualTo(contentOf(update)));
+            map.clear();
+            assertThat(last.keySet()).allMatch(id -> map.get(id) == null);
+            assertThat(budget.usedBytes()).isZero();
+            assertThat(directory.resolve("other/uncommitted")).isEmptyDirectory();
+        } finally {
+            spills.close();
+        }
+    }
+
+    @Test
+    void directoryCannotBeCreated_updatesStayOnTheHeap() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+        cache = new PackedUpdates<>(current, new SpillArea(TaskSetup.TASK, file, new SpillBudget(4_000)));
+        try (TaskStores stores =
+                new TaskSetup(directory).logged(Kind.ROWS.store()).open()) {
+            store = TaskSetup.store(stores, STORE);
+            IntStream.range(0, 100).forEach(_ -> write(Kind.ROWS));
+
+            assertThat(expected)
+                    .allSatisfy((key, update) ->
+                            assertThat(contentOf(cache.find(store.row(key)))).isEqualTo(contentOf(update)));
         }
     }
 
@@ -282,6 +342,7 @@ final class PackedUpdatesTest {
                         update.before().read(),
                         update.after().key(),
                         update.after().read(),
+                        update.after().validToMs(),
                         update.window(),
                         update.timestamp(),
                         update.headers(),

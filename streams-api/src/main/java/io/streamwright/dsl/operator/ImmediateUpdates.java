@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
@@ -7,13 +8,12 @@ import io.streamwright.topology.HeldUpdate;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
+import io.streamwright.topology.UpdateMap;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -30,25 +30,40 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
     private final boolean sendsOldValues;
     private final TableRole.Reach reach;
     private final boolean isVersioned;
-    private final Queue<Queued<K, V>> queue = new ArrayDeque<>(0);
 
-    /** The last forwarded row of each key that was queued since the queue was last empty. */
-    private Map<Bytes, StoredRow<K, V>> forwarded = new HashMap<>();
+    /** Whether a join reads the rows as they were last forwarded. */
+    private final boolean isJoined;
+
+    /** The queued updates by their numbers, from {@link #first} up to {@link #end}. */
+    private final UpdateMap<K, V> queue;
+
+    /** The nodes that the queued updates must not reach, each from the number of an update on. */
+    private final NavigableMap<Long, Set<String>> exclusions = new TreeMap<>();
+
+    /** Has the last forwarded row as the old one, for each key that was queued since the queue was last empty. */
+    private final UpdateMap<K, V> forwarded;
+
+    private long first;
+    private long end;
 
     ImmediateUpdates(
-            ProcessorContext<K, Change<V>> context,
-            boolean sendsOldValues,
-            TableRole.Reach reach,
-            boolean isVersioned) {
+            ProcessorContext<K, Change<V>> context, TableRole role, TableRole.Reach reach, boolean isVersioned) {
         this.context = context;
-        this.sendsOldValues = sendsOldValues;
+        this.sendsOldValues = role.sendsOldValues();
         this.reach = reach;
         this.isVersioned = isVersioned;
+        this.isJoined = role.unforwarded().isPresent();
+        this.queue = OperatorNotes.of(context).createUpdateMap();
+        this.forwarded = OperatorNotes.of(context).createUpdateMap();
+    }
+
+    private boolean hasQueued() {
+        return first < end;
     }
 
     @Override
     boolean usesOldValue() {
-        return sendsOldValues || !queue.isEmpty();
+        return sendsOldValues || hasQueued();
     }
 
     @Override
@@ -58,7 +73,7 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
             long timestamp,
             @Nullable StoredRow<K, V> before,
             StoredRow<K, V> after) {
-        if (!queue.isEmpty()) {
+        if (hasQueued()) {
             enqueue(cause, new RowChange<>(cause.key(), Objects.requireNonNull(before), after, timestamp), Set.of());
             forwardQueued();
             return;
@@ -85,26 +100,46 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
         long timestamp = change.timestamp() < 0 ? cause.timestamp() : change.timestamp();
         HeldUpdate<K, V> update =
                 HeldUpdates.of(change.before(), change.after(), cause, timestamp, OperatorNotes.of(context));
-        forwarded.putIfAbsent(Bytes.wrap(change.after().id()), change.before());
-        queue.add(new Queued<>(update, excluded));
+        if (isJoined && forwarded.get(idOf(change.after())) == null) {
+            forwarded.put(idOf(change.after()), update.withRows(change.before(), change.before()));
+        }
+        if (!hasQueued() || !excluded.equals(exclusions.lastEntry().getValue())) {
+            exclusions.put(end, excluded);
+        }
+        queue.put(keyOf(end), update);
+        end++;
+    }
+
+    private static Bytes idOf(StoredRow<?, ?> row) {
+        return Bytes.wrap(row.id());
+    }
+
+    private static Bytes keyOf(long number) {
+        return Bytes.wrap(Longs.toByteArray(number));
     }
 
     @Override
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
-        return queue.isEmpty() ? current : forwarded.getOrDefault(Bytes.wrap(current.id()), current);
+        HeldUpdate<K, V> last = hasQueued() ? forwarded.get(idOf(current)) : null;
+        return last == null ? current : last.before();
     }
 
     @Override
     public void forwardQueued() {
-        OperatorNotes notes = OperatorNotes.of(context);
-        for (int left = queue.size(); left > 0; left--) {
-            Queued<K, V> next = queue.remove();
-            if (queue.isEmpty()) {
-                forwarded = new HashMap<>();
-            } else if (next.update.isLatest()) {
-                forwarded.put(Bytes.wrap(next.update.after().id()), next.update.after());
+        for (long last = end; first < last; ) {
+            HeldUpdate<K, V> next = Objects.requireNonNull(queue.get(keyOf(first)));
+            Set<String> excluded =
+                    Objects.requireNonNull(exclusions.floorEntry(first)).getValue();
+            first++;
+            if (!hasQueued()) {
+                queue.clear();
+                exclusions.clear();
+                forwarded.clear();
+            } else if (isJoined && next.isLatest()) {
+                forwarded.put(idOf(next.after()), next.withRows(next.after(), next.after()));
             }
-            notes.without(next.excluded, () -> HeldUpdates.forward(next.update, notes, sendsOldValues));
+            OperatorNotes notes = OperatorNotes.of(context);
+            notes.without(excluded, () -> HeldUpdates.forward(next, notes, sendsOldValues));
         }
     }
 
@@ -112,6 +147,4 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
     public void emitPending() {
         forwardQueued();
     }
-
-    private record Queued<K, V>(HeldUpdate<K, V> update, Set<String> excluded) {}
 }

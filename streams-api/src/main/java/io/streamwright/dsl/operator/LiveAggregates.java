@@ -166,6 +166,11 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
         }
 
         @Override
+        public StoredRow<K, V> withoutObject() {
+            return isWritten ? stored : this;
+        }
+
+        @Override
         public K key() {
             return stored.key();
         }

@@ -46,7 +46,7 @@ public abstract class TableUpdates<K, V> implements TableOutlet<K, V> {
                 ? new PendingUpdates<>(context, role.sendsOldValues())
                 : new ImmediateUpdates<>(
                         context,
-                        role.sendsOldValues(),
+                        role,
                         isCachingOn ? TableRole.Reach.EVERYWHERE : role.reach(),
                         store instanceof VersionedKeyValueStore<?, ?>);
         role.closing().ifPresent(closing -> updates.realWindow = closing.ofStored());

@@ -35,14 +35,28 @@ public final class InMemoryStorage implements CommittedStorage {
         return position == null ? OptionalLong.empty() : OptionalLong.of(position);
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>The heap may have no room for both the old and the new values of a large update, so that replaces them as it goes. If it fails,
+     * the store has its old position, from which a restore completes it.
+     */
     @Override
     public void write(List<StoreUpdate> updates) {
         Map<Entries, EntryTree> next = new LinkedHashMap<>();
         for (StoreUpdate update : updates) {
-            EntryTreeEdit edit = entries(update.store()).tree.edit();
+            Entries entries = entries(update.store());
+            EntryTreeEdit edit = entries.tree.edit();
             update.dropped().ifPresent(edit::drop);
-            update.changes().forEach(edit::set);
-            next.put(entries(update.store()), edit.done());
+            if (update.changes().isLarge()) {
+                update.changes().forEach((key, value) -> {
+                    edit.set(key, value);
+                    entries.become(edit.done());
+                });
+            } else {
+                update.changes().forEach(edit::set);
+            }
+            next.put(entries, edit.done());
         }
         next.forEach(Entries::become);
         updates.forEach(update -> positions.put(update.store(), update.position()));

@@ -13,6 +13,8 @@ import java.util.ServiceLoader;
  * <p>Thread-safe.
  */
 public interface PersistentStorageProvider {
+    /** The file that the owner of a task's directory locks. */
+    String LOCK_FILE = ".lock";
 
     /**
      * Opens a task's state directory, creating it if necessary and keeping existing state.

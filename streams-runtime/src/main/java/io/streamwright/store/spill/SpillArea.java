@@ -1,25 +1,40 @@
 package io.streamwright.store.spill;
 
+import io.streamwright.lock.ProcessLock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.PersistentStorageProvider;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The directory in which the buffers of one task continue. A task whose stores are all in memory uses no disk.
+ * The directory in which the buffers of one task continue. A task whose stores are all in memory uses no disk until a buffer must spill,
+ * and keeps its buffers on the heap if it cannot.
  *
  * <p>Confined to the task's thread.
  */
 public final class SpillArea {
+    private static final Logger LOG = LoggerFactory.getLogger(SpillArea.class);
     private static final String DIRECTORY = "uncommitted";
 
     private final TaskId task;
+    private final Path taskDirectory;
     private final Path directory;
     private final SpillBudget budget;
     private boolean isOpen;
+    private boolean isUnusable;
     private long databases;
+
+    /** The lock of the task's directory, unless a database holds it. */
+    private @Nullable ProcessLock lock;
 
     public SpillArea(TaskId task, Path taskDirectory, SpillBudget budget) {
         this.task = task;
+        this.taskDirectory = taskDirectory;
         this.directory = taskDirectory.resolve(DIRECTORY);
         this.budget = budget;
     }
@@ -29,6 +44,35 @@ public final class SpillArea {
         if (!isOpen) {
             SpilledEntries.delete(directory);
             isOpen = true;
+        }
+    }
+
+    private boolean tryOpen() {
+        if (!isOpen && !isUnusable) {
+            try {
+                lock = ProcessLock.tryTake(Files.createDirectories(taskDirectory), PersistentStorageProvider.LOCK_FILE)
+                        .lock()
+                        .orElseThrow(() -> new IOException("another task holds its lock"));
+                SpilledEntries.delete(directory);
+                newEntries().close(); // an application without persistent stores need not be able to load RocksDB
+                isOpen = true;
+            } catch (IOException | KafkaException e) {
+                isUnusable = true;
+                LOG.warn("task={} keeps a large transaction on the heap, since it cannot use {}", task, directory, e);
+            }
+        }
+        return isOpen;
+    }
+
+    /** Releases the directory, once the buffers are freed. */
+    public void close() {
+        if (lock != null) {
+            try {
+                lock.close();
+            } catch (IOException e) { // the lock is released regardless
+                LOG.warn("directory={} cannot close the lock file", taskDirectory, e);
+            }
+            lock = null;
         }
     }
 
@@ -63,7 +107,7 @@ public final class SpillArea {
             budget.add(heapBytes - countedBytes);
             countedBytes = heapBytes;
             nextCountBytes = heapBytes + budget.stepBytes;
-            return isOpen && heapBytes >= budget.smallBytes && (hasSpilled || budget.isExceeded());
+            return heapBytes >= budget.smallBytes && (hasSpilled || budget.isExceeded()) && tryOpen();
         }
 
         /** Notes that the buffer has given up its memory. */

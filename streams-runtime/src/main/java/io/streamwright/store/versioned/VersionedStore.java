@@ -6,7 +6,6 @@ import io.streamwright.log.client.Payload;
 import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.Stores;
-import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.state.VersionedRecordIterator;
@@ -14,7 +13,7 @@ import io.streamwright.state.VersionedStoreSpec;
 import io.streamwright.store.ListedKeys;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
-import io.streamwright.store.committed.KeyBytes;
+import io.streamwright.store.VersionRow;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.query.VersionHistory;
@@ -80,7 +79,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     private void report(K key, @Nullable Version newest, StoredRow<K, V> after, long timestamp) {
         Consumer<RowChange<?, ?>> watcher = watcher();
         if (watcher != null && after.validToMs() != PUT_RETURN_CODE_NOT_PUT) {
-            var before = new VersionRow<>(binding().serdes(), after.id(), newest, PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+            var before = rowOf(binding().serdes(), after.id(), newest, PUT_RETURN_CODE_VALID_TO_UNDEFINED);
             watcher.accept(new RowChange<>(key, before, after, timestamp));
         }
     }
@@ -89,8 +88,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     public StoredRow<K, V> row(K key) {
         Binding<K, V> binding = binding();
         byte[] keyBytes = keyBytes(binding, key);
-        return new VersionRow<>(
-                binding.serdes(), keyBytes, newest(binding, keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+        return rowOf(binding.serdes(), keyBytes, newest(binding, keyBytes), PUT_RETURN_CODE_VALID_TO_UNDEFINED);
     }
 
     private @Nullable Version newest(Binding<K, V> binding, byte[] keyBytes) {
@@ -113,7 +111,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
             reportExpired(binding, timestamp);
         }
         Version version = valueBytes == null ? null : new Version(valueBytes, timestamp, null);
-        return new VersionRow<>(binding.serdes(), keyBytes, version, validTo);
+        return rowOf(binding.serdes(), keyBytes, version, validTo);
     }
 
     @Override
@@ -202,7 +200,7 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         Version before = watcher() == null ? null : versions.newest(keyBytes);
         long validTo = versions.put(keyBytes, null, timestamp);
         binding.meter().delete().stop(start);
-        report(key, before, new VersionRow<>(binding.serdes(), keyBytes, null, validTo), timestamp);
+        report(key, before, rowOf(binding.serdes(), keyBytes, null, validTo), timestamp);
         return record(binding, held);
     }
 
@@ -263,51 +261,10 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         return SuppliedStorage.isPersistent(spec, spec.supplier());
     }
 
-    private record VersionRow<K, V>(
-            StoreSerdes<K, V> serdes,
-            byte[] keyBytes,
-            @Nullable Version version,
-            long validToMs) implements StoredRow<K, V> {
-        @Override
-        public long timestamp() {
-            return Objects.requireNonNull(version).timestampMs();
-        }
-
-        @Override
-        public byte[] id() {
-            return keyBytes;
-        }
-
-        @Override
-        public int idHash() {
-            return KeyBytes.hash(keyBytes);
-        }
-
-        @Override
-        public byte[] serializedKey() {
-            return keyBytes;
-        }
-
-        @Override
-        public byte @Nullable [] serializedValue() {
-            return version == null ? null : version.value();
-        }
-
-        @Override
-        public K key() {
-            return serdes.readKey(Bytes.wrap(keyBytes));
-        }
-
-        @Override
-        public boolean exists() {
-            return version != null;
-        }
-
-        @Override
-        public @Nullable ValueAndTimestamp<V> read() {
-            return version == null
-                    ? null
-                    : ValueAndTimestamp.make(serdes.readValue(version.value()), version.timestampMs());
-        }
+    private VersionRow<K, V> rowOf(
+            StoreSerdes<K, V> serdes, byte[] keyBytes, @Nullable Version version, long validToMs) {
+        return version == null
+                ? new VersionRow<>(serdes, keyBytes, null, -1, validToMs)
+                : new VersionRow<>(serdes, keyBytes, version.value(), version.timestampMs(), validToMs);
     }
 }

@@ -39,6 +39,7 @@ import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.UndoLog;
 import io.streamwright.topology.UpdateCache;
+import io.streamwright.topology.UpdateMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -137,6 +138,11 @@ public final class NodeContext extends TaskWideContext
         PackedUpdates<K, V> cache = task.stores().newCache();
         cachePrefetch = cache::prefetch;
         return cache;
+    }
+
+    @Override
+    public <K, V> UpdateMap<K, V> createUpdateMap() {
+        return task.stores().newUpdateMap();
     }
 
     void prefetchCache(int[] keyHashes) {

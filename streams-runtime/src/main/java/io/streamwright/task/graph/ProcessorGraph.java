@@ -145,7 +145,7 @@ public final class ProcessorGraph {
         }
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(node -> node.followsTime = node.time().needsRecords());
-        tables.open(() -> nodes.values().forEach(GraphNode::init));
+        tables.open();
         PostponingOperators.attachTo(List.copyOf(nodes.values()), subTopology, faults);
     }
 

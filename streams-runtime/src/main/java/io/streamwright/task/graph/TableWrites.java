@@ -1,6 +1,8 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.Record;
@@ -10,7 +12,6 @@ import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.TableStore;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,37 +72,42 @@ public final class TableWrites {
         this.nodes = nodes;
     }
 
-    /** Creates the processors by {@code init}. One of them may write to a store before its table is known. */
-    void open(Runnable init) {
+    /** Creates the processors, parents first. One of them may write to a store before its table is known. */
+    void open() {
         close();
-        List<Map.Entry<String, RowChange<?, ?>>> early = new ArrayList<>();
+        ListMultimap<String, RowChange<?, ?>> early = ArrayListMultimap.create();
         for (GraphNode node : nodes) {
             if (node instanceof ProcessorStep step && step.time().isBuiltIn()) {
 
                 for (String name : step.stores()) {
                     if (!task.stores().isCustom(name) && task.store(name) instanceof TypedStore<?, ?> store) {
                         watched.put(name, store);
-                        store.watchWrites(change -> early.add(Map.entry(name, change)));
+                        store.watchWrites(change -> {
+                            Table table = tables.get(name);
+                            if (table == null) {
+                                early.put(name, change);
+                            } else {
+                                table.writtenInInit(change);
+                            }
+                        });
                     }
                 }
             }
         }
-        init.run();
         for (GraphNode node : nodes) {
+            node.init();
             if (node instanceof ProcessorStep step) {
-                step.context().table().ifPresent(table -> tables.put(table.store, new Table(step, table)));
+                step.context().table().ifPresent(declared -> {
+                    var table = new Table(step, declared);
+                    tables.put(declared.store, table);
+                    early.removeAll(declared.store).forEach(table::writtenInInit);
+                });
             }
         }
         watched.forEach((name, store) -> {
             Table table = tables.get(name);
             store.watchWrites(table == null ? null : table::written);
         });
-        for (Map.Entry<String, RowChange<?, ?>> write : early) {
-            Table table = tables.get(write.getKey());
-            if (table != null) {
-                table.take(write.getValue(), table.excludedFor(Optional.empty()));
-            }
-        }
     }
 
     private static void addFrom(GraphNode node, Set<GraphNode> found) {
@@ -311,6 +317,13 @@ public final class TableWrites {
                         store);
             }
             take(change, excludedFor(task.cursor().record() == null ? Optional.empty() : Optional.of(writer.name())));
+        }
+
+        void writtenInInit(RowChange<?, ?> change) {
+            GraphNode writer = task.cursor().node();
+            task.cursor().moveTo(null);
+            take(change, excludedFor(Optional.empty()));
+            task.cursor().moveTo(writer);
         }
 
         private static boolean keepsValue(RowChange<?, ?> change) {
