@@ -85,7 +85,7 @@ final class SinkLowering {
             return Optional.empty();
         }
         List<Materialization> stores = new ArrayList<>();
-        if (!findKeyStores(table, stores)) {
+        if (!findKeyStores(table, stores, new HashSet<>())) {
             return Optional.of(new RefillMirror(sink.name(), mirror, Optional.empty()));
         }
         roles.makeBeLookedUp(table);
@@ -101,7 +101,10 @@ final class SinkLowering {
      * Adds the stores that have a table's keys, and returns whether its rows can be listed from them. A versioned store
      * has no scan, and a transformer with state cannot be run again.
      */
-    private boolean findKeyStores(TableNode table, List<Materialization> found) {
+    private boolean findKeyStores(TableNode table, List<Materialization> found, Set<Integer> visited) {
+        if (!visited.add(table.id())) {
+            return true; // or the search would have ended
+        }
         Optional<Materialization> store = roles.storeOf(table);
         if (store.isPresent()) {
             found.add(store.get());
@@ -112,7 +115,8 @@ final class SinkLowering {
                 || (table instanceof TableTransform transform
                         && transform.rows().stores().isEmpty());
         return isDerived
-                && table.parents().stream().allMatch(parent -> findKeyStores((TableNode) plan.node(parent), found));
+                && table.parents().stream()
+                        .allMatch(parent -> findKeyStores((TableNode) plan.node(parent), found, visited));
     }
 
     /** Adds the processors before a sink's topic, and returns the parents of the node that writes it. */

@@ -31,9 +31,12 @@ import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TableRows;
 import io.streamwright.topology.Tables;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -45,6 +48,10 @@ final class TableDescriptions {
     private final Plan plan;
     private final TableRoles roles;
     private final TableLookups lookups;
+
+    // By the ids of the tables that were described so far, which include the parents of the next.
+    private final Set<Integer> readWithState = new HashSet<>();
+    private final Map<Integer, List<String>> keyStoresByTable = new HashMap<>();
 
     /** Must run before any table is lowered, because it adds to their roles. */
     TableDescriptions(Plan plan, TableRoles roles, TableLookups lookups) {
@@ -64,6 +71,9 @@ final class TableDescriptions {
     Tables describe() {
         List<TableOperator> all = new ArrayList<>();
         for (PlanNode node : plan.inTurn()) {
+            if (node instanceof TableNode table) {
+                noteLookups(table);
+            }
             if (node instanceof ForeignKeyJoin join) {
                 TableOperator subscriptions = subscriptionsOf(join);
                 all.add(subscriptions);
@@ -82,6 +92,14 @@ final class TableDescriptions {
             }
         }
         return new Tables(all);
+    }
+
+    private void noteLookups(TableNode table) {
+        Optional<Materialization> store = roles.storeOf(table);
+        keyStoresByTable.put(table.id(), store.isPresent() ? List.of(store.get().storeName()) : keyStoresBefore(table));
+        if (store.isEmpty() && computesWithState(table)) {
+            readWithState.add(table.id());
+        }
     }
 
     private TableOperator describe(TableNode table) {
@@ -160,7 +178,7 @@ final class TableDescriptions {
     }
 
     private Optional<TableRows> rowsOf(PlanNode table) {
-        return rows(table, keyStoresOf(table.id()), readsWithState(table.id()), () -> lookups.of(table.id()));
+        return rows(table, keyStoresOf(table.id()), readWithState.contains(table.id()), () -> lookups.of(table.id()));
     }
 
     private Optional<TableRows> rows(
@@ -170,19 +188,14 @@ final class TableDescriptions {
                 : Optional.of(new LookedUpRows(keyStores, usesState, lookup, () -> WindowLineage.of(plan, table.id())));
     }
 
-    private boolean readsWithState(int id) {
-        return plan.node(id) instanceof TableNode table && roles.storeOf(table).isEmpty() && computesWithState(table);
-    }
-
     private boolean computesWithState(TableNode table) {
         return (table instanceof TableTransform transform
                         && !transform.rows().stores().isEmpty())
-                || table.parents().stream().anyMatch(this::readsWithState);
+                || table.parents().stream().anyMatch(readWithState::contains);
     }
 
     private List<String> keyStoresOf(int id) {
-        var table = (TableNode) plan.node(id);
-        return roles.storeOf(table).map(store -> List.of(store.storeName())).orElseGet(() -> keyStoresBefore(table));
+        return Objects.requireNonNull(keyStoresByTable.get(id));
     }
 
     private List<String> keyStoresBefore(TableNode table) {

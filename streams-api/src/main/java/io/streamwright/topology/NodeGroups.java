@@ -1,15 +1,14 @@
 package io.streamwright.topology;
 
-import com.google.common.collect.Sets;
 import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.MutableGraph;
 import com.google.common.graph.Traverser;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -37,15 +36,14 @@ final class NodeGroups {
         storesOf.forEach((processor, stores) ->
                 stores.forEach(store -> links.putEdge(firstUser.computeIfAbsent(store, _ -> processor), processor)));
         List<List<TopologyNode>> groups = new ArrayList<>();
-        Set<String> placed = new HashSet<>();
-        for (TopologyNode first : nodes) {
-            if (!placed.contains(first.name())) {
-                Set<String> linked = Sets.newHashSet(Traverser.forGraph(links).breadthFirst(first.name()));
-                placed.addAll(linked);
-                groups.add(nodes.stream()
-                        .filter(node -> linked.contains(node.name()))
-                        .toList());
+        Map<String, List<TopologyNode>> groupOf = new HashMap<>();
+        for (TopologyNode node : nodes) {
+            if (!groupOf.containsKey(node.name())) {
+                List<TopologyNode> group = new ArrayList<>();
+                groups.add(group);
+                Traverser.forGraph(links).breadthFirst(node.name()).forEach(linked -> groupOf.put(linked, group));
             }
+            Objects.requireNonNull(groupOf.get(node.name())).add(node);
         }
         return groups;
     }

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.graph.Traverser;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,11 +19,13 @@ public final class Tables {
     public static final Tables NONE = new Tables(List.of());
 
     private final Map<String, TableOperator> byNode;
+    private final Map<String, TableOperator> byStore = new HashMap<>();
     private final ListMultimap<String, TableOperator> children = ArrayListMultimap.create();
 
     /** Takes the operators, parents before children. */
     public Tables(List<TableOperator> operators) {
         byNode = Maps.uniqueIndex(operators, TableOperator::node);
+        operators.forEach(table -> table.store().ifPresent(store -> byStore.putIfAbsent(store, table)));
         operators.forEach(child -> child.parents().forEach(parent -> children.put(parent, child)));
     }
 
@@ -37,9 +40,7 @@ public final class Tables {
     }
 
     public Optional<TableOperator> ofStore(String store) {
-        return byNode.values().stream()
-                .filter(table -> table.store().equals(Optional.of(store)))
-                .findFirst();
+        return Optional.ofNullable(byStore.get(store));
     }
 
     public List<TableOperator> parentsOf(TableOperator table) {

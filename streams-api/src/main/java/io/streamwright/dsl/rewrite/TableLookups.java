@@ -14,7 +14,9 @@ import io.streamwright.dsl.plan.TableNode;
 import io.streamwright.dsl.plan.TableTransform;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.kstream.ValueJoiner;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ public record TableLookups(Plan plan, TableRoles roles) {
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // types were checked at the DSL call
     public <L extends TableLookup<?, ?>> L of(int table) {
-        return (L) lookup(table);
+        return (L) lookup(table, new HashMap<>());
     }
 
     /**
@@ -50,14 +52,15 @@ public record TableLookups(Plan plan, TableRoles roles) {
         if (!isUnlimited && origin.aggregations().isEmpty()) {
             return new WindowRetention(holder, List.of(), Optional.empty());
         }
-        Set<String> stores = lookup(table).stores();
+        Set<String> stores = lookup(table, new HashMap<>()).stores();
         List<WindowedTable> lookedUp = WindowLineage.of(plan, table).aggregations().stream()
                 .filter(windows -> stores.contains(windows.store()))
                 .toList();
         return new WindowRetention(holder, lookedUp, isUnlimited ? Optional.empty() : Optional.of(origin));
     }
 
-    private TableLookup<Object, Object> lookup(int id) {
+    /** Builds each lookup once, since joins can make the paths to a table exponentially many. */
+    private TableLookup<Object, Object> lookup(int id, Map<Integer, TableLookup<Object, Object>> built) {
         if (!(plan.node(id) instanceof TableNode table)) {
             throw new IllegalStateException("node " + plan.node(id).name() + " is joined as a table, which it is not");
         }
@@ -72,22 +75,31 @@ public record TableLookups(Plan plan, TableRoles roles) {
                     .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing), unforwarded))
                     .orElse(rows);
         }
-        return computed(table);
+        TableLookup<Object, Object> rows = built.get(id);
+        if (rows == null) {
+            rows = computed(table, built);
+            built.put(id, rows);
+        }
+        return rows;
     }
 
     /** Returns the lookup that computes a table's rows from its parents, even if it has a store. */
     public TableLookup<Object, Object> computed(TableNode table) {
+        return computed(table, new HashMap<>());
+    }
+
+    private TableLookup<Object, Object> computed(TableNode table, Map<Integer, TableLookup<Object, Object>> built) {
         if (table instanceof TableTransform transform) {
-            return lookup(transform.parents().get(0))
+            return lookup(transform.parents().get(0), built)
                     .through(
                             roles.storeOf(table).isPresent() ? rowsOf(transform).forStoring() : rowsOf(transform));
         }
         if (table instanceof Suppression suppression) {
-            return lookup(suppression.parents().get(0))
+            return lookup(suppression.parents().get(0), built)
                     .unforwardedIn(suppression.rule().store());
         }
         if (table instanceof TableJoin join) {
-            return lookup(join.left()).joinedWith(lookup(join.right()), join.type(), joinerOf(join));
+            return lookup(join.left(), built).joinedWith(lookup(join.right(), built), join.type(), joinerOf(join));
         }
         throw new IllegalStateException("table " + table.name() + " is joined, but has no store");
     }

@@ -166,14 +166,25 @@ public final class TableRoles {
 
     /** Materializes a table or the tables it derives from, and returns the ids of the materialized tables. */
     private Set<Integer> makeBeKept(TableNode table) {
+        return makeBeKept(table, new HashMap<>());
+    }
+
+    /** Visits each table once, since joins can make the paths to it exponentially many. */
+    private Set<Integer> makeBeKept(TableNode table, Map<Integer, Set<Integer>> visited) {
         table.keepableIn().ifPresent(store -> kept.putIfAbsent(table.id(), store));
         if (kept.containsKey(table.id())) {
             return Set.of(table.id());
         }
-        Set<Integer> result = new HashSet<>();
-        table.parents().forEach(parent -> result.addAll(makeBeKept(table(parent))));
-        if (table instanceof Suppression) {
-            lookedUp.addAll(result); // updates still cached upstream must not be visible through the suppression
+        Set<Integer> result = visited.get(table.id());
+        if (result == null) {
+            result = new HashSet<>();
+            for (int parent : table.parents()) {
+                result.addAll(makeBeKept(table(parent), visited));
+            }
+            if (table instanceof Suppression) {
+                lookedUp.addAll(result); // updates still cached upstream must not be visible through the suppression
+            }
+            visited.put(table.id(), result);
         }
         return Collections.unmodifiableSet(result);
     }

@@ -5,6 +5,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import io.streamwright.control.TableOutput;
 import io.streamwright.control.TableOutput.Obstacle;
 import io.streamwright.topology.Blueprint;
@@ -198,21 +200,20 @@ public record OutputPath(
 
     /** Returns whether its keys are those of an aggregation that drops old windows. */
     public boolean hasWindows(Blueprint topology) {
-        return streams.stream().anyMatch(stream -> hasWindows(stream, topology));
+        return Streams.stream(Traverser.<TableOperator>forGraph(table -> keyedBy(table, topology))
+                        .breadthFirst(streams))
+                .filter(table -> table.kind() == Kind.OF_STREAM)
+                .flatMap(table -> table.store().map(topology.stores()::get).stream())
+                .anyMatch(store -> store.content().windows().isPresent());
     }
 
-    private static boolean hasWindows(TableOperator table, Blueprint topology) {
+    /** Returns the parents whose keys a table has. */
+    private static List<TableOperator> keyedBy(TableOperator table, Blueprint topology) {
         List<TableOperator> parents = topology.tables().parentsOf(table);
         return switch (table.kind()) {
-            case OF_STREAM ->
-                table.store()
-                        .map(topology.stores()::get)
-                        .flatMap(store -> store.content().windows())
-                        .isPresent();
-            case SOURCE, TO_TABLE, AGGREGATION -> false;
-            case SUBSCRIPTIONS -> hasWindows(parents.get(0), topology);
-            case TRANSFORMATION, JOIN, FOREIGN_KEY_JOIN, SUPPRESSION, FINAL_RESULTS, TO_STREAM ->
-                parents.stream().anyMatch(parent -> hasWindows(parent, topology));
+            case OF_STREAM, SOURCE, TO_TABLE, AGGREGATION -> List.of();
+            case SUBSCRIPTIONS -> parents.subList(0, 1);
+            case TRANSFORMATION, JOIN, FOREIGN_KEY_JOIN, SUPPRESSION, FINAL_RESULTS, TO_STREAM -> parents;
         };
     }
 

@@ -2,8 +2,10 @@ package io.streamwright.change.deploy;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.assign.TaskLayout;
@@ -65,12 +67,18 @@ final class KeyPaths {
     /** By input, the first store that its records reach. */
     private final Map<String, String> firstStores = new HashMap<>();
 
+    private final ListMultimap<String, SourceNode> readers = ArrayListMultimap.create();
+    private final ListMultimap<TopicRef, SinkNode> writers = ArrayListMultimap.create();
+
     KeyPaths(Blueprint topology, TaskLayout layout, String applicationId, boolean hasPartitionerClass) {
         this.hasPartitionerClass = hasPartitionerClass;
         this.topology = topology;
         this.layout = layout;
         this.applicationId = applicationId;
         layout.tasks().forEach(task -> task.inputs().forEach((input, source) -> topics.put(source, input.topic())));
+        topology.sources()
+                .forEach(source -> source.topics().forEach(topic -> readers.put(topic.resolve(applicationId), source)));
+        topology.sinks().forEach(sink -> sink.topic().ifPresent(topic -> writers.put(topic, sink)));
         topology.subTopologies().forEach(part -> part.nodes().forEach(this::follow));
     }
 
@@ -163,9 +171,9 @@ final class KeyPaths {
 
     /** Returns the declared data of a repartition topic; no parts for another topic. */
     HeldData heldIn(String topic) {
-        return topology.sources().stream()
-                .filter(source -> source.names(topic, applicationId))
-                .flatMap(source -> topology.writersOf(source.topics()).stream()
+        return readers.get(topic).stream()
+                .flatMap(source -> source.topics().stream()
+                        .flatMap(read -> writers.get(read).stream())
                         .map(sink -> source.held(sink.keySerializer(), sink.valueSerializer())))
                 .reduce((earlier, last) -> last)
                 .orElseGet(() -> new HeldData(RowKind.TABLE, Map.of()));

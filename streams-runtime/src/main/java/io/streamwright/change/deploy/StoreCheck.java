@@ -177,20 +177,25 @@ record StoreCheck(
     Map<String, StateDescription> checkOtherTopics() {
         Set<String> ofStores =
                 declared.stores().values().stream().map(DeclaredStore::topic).collect(Collectors.toSet());
+        Set<String> inputs = declared.layout().inputPartitions(_ -> true).keySet();
         Map<String, StateDescription> records = new TreeMap<>();
         for (TopicSpec topic : declared.layout().internalTopics()) {
             if (!ofStores.contains(topic.name())) {
                 String name = StateDescription.nameOfTopic(declared.applicationId(), topic.name());
-                records.put(name, checkTopic(topic, facts.before().get(name)));
+                records.put(
+                        name,
+                        checkTopic(
+                                topic,
+                                inputs.contains(topic.name()),
+                                facts.before().get(name)));
             }
         }
         return records;
     }
 
-    private StateDescription checkTopic(TopicSpec spec, @Nullable StateDescription old) {
+    private StateDescription checkTopic(TopicSpec spec, boolean isInput, @Nullable StateDescription old) {
         String topic = spec.name();
         boolean exists = facts.existing().contains(topic);
-        boolean isInput = declared.layout().inputPartitions(any -> true).containsKey(topic);
         StateDescription now = serdes.checkTopic(
                 topic,
                 declared.paths().heldIn(topic),
