@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.Iterables;
+import com.google.common.graph.Traverser;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketException;
@@ -20,12 +22,9 @@ import org.apache.kafka.common.errors.RetriableException;
  * Recognizes the exceptions that say that a service could not be reached, and raise a {@link Suspicion}.
  *
  * <p>The type of an {@link IOException} says little: HTTP clients throw plain ones for lost streams, and an {@code EOFException} can mean
- * a closed connection or a truncated record. So such an exception is one of the network if networking code has thrown it.
+ * a closed connection or a truncated record. So such an exception is one of the network if networking code has thrown it, or defines it.
  */
 public final class NetworkFailures {
-    /** Bounds a chain of causes that has a cycle. */
-    private static final int MAX_CAUSES = 64;
-
     private static final List<Class<? extends Throwable>> TYPES = List.of(
             TimeoutException.class,
             CancellationException.class,
@@ -42,12 +41,13 @@ public final class NetworkFailures {
             "java.net.http.HttpTimeoutException", "java.sql.SQLTransientException", "java.sql.SQLRecoverableException");
 
     /**
-     * The classes that move bytes in the JDK and in common HTTP clients. It omits those that report the status of a response, and
-     * {@code HttpClientImpl}, which wraps any error of a body handler.
+     * The classes and methods that move bytes in the JDK and in common HTTP clients. It omits those that report the status of a response,
+     * and {@code HttpClientImpl}, which wraps any error of a body handler.
      */
     private static final Pattern NETWORKING_CODE = Pattern.compile(
-            "jdk\\.internal\\.net\\.http\\.(?!HttpClientImpl$)|sun\\.security\\.ssl\\.|sun\\.net\\.www\\.http\\."
-                    + "|sun\\.nio\\.ch\\.\\w*Socket|okhttp3\\.internal\\.|org\\.apache\\.http\\.impl\\.(io|conn)\\."
+            "jdk\\.internal\\.net\\.http\\.(?!HttpClientImpl\\.)|sun\\.security\\.ssl\\.|sun\\.nio\\.ch\\.\\w*Socket"
+                    + "|sun\\.net\\.www\\.(http\\.|MeteredStream|protocol\\.http\\.HttpURLConnection(\\$|\\.write))"
+                    + "|okhttp3\\.internal\\.|org\\.apache\\.http\\.impl\\.(io|conn)\\."
                     + "|org\\.apache\\.hc\\.core5\\.|io\\.netty\\.(channel|handler)\\.|reactor\\.netty\\.");
 
     /** The system's messages, which also identify an exception that was copied without its stack trace. */
@@ -72,11 +72,14 @@ public final class NetworkFailures {
 
     private NetworkFailures() {}
 
-    /** Returns whether an exception or one of its causes is of that kind. */
+    /** Returns whether an exception is of that kind, or holds one. A client that tries several addresses suppresses their errors. */
     public static boolean isIn(Throwable error) {
-        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .anyMatch(NetworkFailures::is);
+        return Iterables.any(Traverser.forGraph(NetworkFailures::heldBy).breadthFirst(error), NetworkFailures::is);
+    }
+
+    private static List<Throwable> heldBy(Throwable error) {
+        return Stream.concat(Stream.ofNullable(error.getCause()), Stream.of(error.getSuppressed()))
+                .toList();
     }
 
     private static boolean is(Throwable error) {
@@ -88,10 +91,11 @@ public final class NetworkFailures {
     }
 
     private static boolean isOfConnection(IOException error) {
-        StackTraceElement[] frames = error.getStackTrace();
+        Stream<String> thrower =
+                Stream.of(error.getStackTrace()).limit(1).map(top -> top.getClassName() + "." + top.getMethodName());
         return MESSAGES.contains(String.valueOf(error.getMessage()))
-                || (frames.length > 0
-                        && NETWORKING_CODE.matcher(frames[0].getClassName()).lookingAt());
+                || Stream.concat(thrower, Stream.of(error.getClass().getName())) // Netty omits stack traces
+                        .anyMatch(code -> NETWORKING_CODE.matcher(code).lookingAt());
     }
 
     private static boolean hasTransientState(Class<?> sqlException, Throwable error) {

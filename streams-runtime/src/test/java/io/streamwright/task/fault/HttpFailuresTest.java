@@ -2,16 +2,21 @@ package io.streamwright.task.fault;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Async;
+import io.streamwright.topology.NetworkFailures;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandler;
@@ -47,6 +52,45 @@ final class HttpFailuresTest {
                 "HTTP/1.1 200 OK|Content-Length: 2||ok",
                 parser,
                 app -> assertThat(app.deadLetters()).hasSize(1));
+    }
+
+    /** The clients of schema registries use this older API. A request larger than the socket's buffers meets the closed connection. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, 'HTTP/1.1 200 OK|Transfer-Encoding: chunked||9|cut', true",
+        "0, 'HTTP/1.1 200 OK|Content-Length: 9||cut', true",
+        "16000000, '', true",
+        "0, 'HTTP/1.1 400 Bad Request|Content-Length: 0||', false"
+    })
+    void urlConnectionFails_onlyAnErrorResponseIsNoFailureOfTheNetwork(
+            int requestBytes, String response, boolean isOutage) throws Exception {
+        try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            // The client repeats a request that it cannot write.
+            var serving = new FutureTask<>(
+                    () -> respond(server, response) + (requestBytes > 0 ? respond(server, response) : 0));
+            Thread.ofPlatform().daemon().start(serving);
+            URLConnection connection = URI.create("http://127.0.0.1:" + server.getLocalPort())
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            if (requestBytes > 0) {
+                connection.setDoOutput(true);
+                connection.getOutputStream().write(new byte[requestBytes]);
+            }
+
+            IOException error =
+                    catchIOException(() -> connection.getInputStream().readAllBytes());
+
+            assertThat(NetworkFailures.isIn(error)).as("%s", error).isEqualTo(isOutage);
+            assertThat(serving.get()).as("bytes of the request").isPositive();
+        }
+    }
+
+    @Test
+    void clientSuppressesTheErrorOfEachAddress_isAFailureOfTheNetwork() {
+        var error = new IllegalStateException("no address of the service answers");
+        error.addSuppressed(new ConnectException("Connection refused"));
+
+        assertThat(NetworkFailures.isIn(error)).isTrue();
     }
 
     private static void call(String scheme, String response, BodyHandler<String> body, Consumer<SkippingApp> check)
