@@ -80,6 +80,9 @@ public final class RecordFaults implements TransactionalState {
     /** Header of dead letters written after an abort: the number of failures since the last commit, starting at 1. */
     static final String ATTEMPT_HEADER = "__streamwright.errors.attempt";
 
+    /** How many skips of one input record wait for its end, which tells whether it has left effects. */
+    static final int MAX_WAITING_SKIPS = 1_000;
+
     private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordFaults.class);
@@ -719,6 +722,13 @@ public final class RecordFaults implements TransactionalState {
     private void skip(Skip skip) {
         if (runningUnits == 0) {
             write(skip, skip.at().isDerived()); // a record that was only read, or else a punctuation
+            return;
+        }
+        if (skips.size() >= MAX_WAITING_SKIPS
+                && runningUnits == 1
+                && !wholeUnits.get(0)
+                && !skip.at().isDerived()) {
+            write(skip, true); // the unit goes on, and may yet have effects
             return;
         }
         skips.add(skip);

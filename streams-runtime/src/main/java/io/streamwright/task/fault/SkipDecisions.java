@@ -70,7 +70,11 @@ final class SkipDecisions implements TransactionalState {
                 : Optional.empty();
     }
 
+    /** Remembers a decision, unless a unit of work that no commit can interrupt has made too many. Its handler is then asked again. */
     void add(Skip skip) {
+        if (open.size() >= MAX_PER_TRANSACTION + RecordFaults.MAX_WAITING_SKIPS) {
+            return;
+        }
         open.add(new Decision(idOf(skip.kind(), skip.at(), skip.error()), List.copyOf(skip.deadLetters()), commits));
     }
 

@@ -14,6 +14,7 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.testing.LogCall;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,6 +39,18 @@ final class AskedOnceTest {
                 return new String(bytes, UTF_8);
             })));
     private int runs;
+
+    @Test
+    void oneRecordFailsMoreOftenThanSkipsMayWait_eachFailureHasOneDeadLetter() {
+        int failures = RecordFaults.MAX_WAITING_SKIPS + 10;
+        in.flatMapValues(value -> Collections.nCopies(failures, value)).foreach((_, _) -> failIf(true));
+        try (var app = new SkippingApp(builder, "step")) {
+            app.pipe("k=bad");
+
+            assertThat(app.handlerCalls).isEqualTo(failures);
+            assertThat(app.deadLetters()).hasSize(failures).anyMatch(letter -> letter.contains(" kept "));
+        }
+    }
 
     @Test
     void otherRecordsAreSkippedWithRewinds_eachHandlerIsAskedOncePerRecord() {
