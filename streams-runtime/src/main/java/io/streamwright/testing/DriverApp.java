@@ -342,6 +342,27 @@ final class DriverApp implements AutoCloseable {
         faults.clear();
         faults.warnOfUnfired();
         try {
+            closeTasks();
+        } finally {
+            stopAndCleanUp();
+        }
+    }
+
+    /** Lets the tasks commit what their processors do in {@code close()}, as at a clean stop. */
+    private void closeTasks() {
+        if (app.isRunning()
+                && !manualCommits
+                && !running
+                && app.tasks().stream().allMatch(Task::isRunning)) {
+            Owner.waiving(acceptsAnyThread, () -> {
+                app.tasks().forEach(Task::requestClose);
+                return run();
+            });
+        }
+    }
+
+    private void stopAndCleanUp() {
+        try {
             if (app.isRunning()) {
                 app.stop();
             }

@@ -511,8 +511,9 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Closes processors and stores, discards uncommitted work and deletes the local state. Warns of each injected fault that
-     * has never fired.
+     * Closes processors and stores, and deletes the local state. What processors forward in {@code close()} can then be read from the output
+     * topics. After {@link #commitByHand} or a failure, that is discarded with all uncommitted work. Warns of each injected fault that has
+     * never fired.
      *
      * @throws RuntimeException the first failure, thrown after everything has been closed
      */

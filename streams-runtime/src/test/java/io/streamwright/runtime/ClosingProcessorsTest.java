@@ -27,6 +27,7 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
+import io.streamwright.testing.TopologyTestDriver;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,6 +184,19 @@ final class ClosingProcessorsTest {
         harness.runToEnd(builder.build());
 
         assertThat(harness.read("out")).singleElement().asString().startsWith("a=null");
+    }
+
+    @Test
+    void testDriverCloses_batchCanBeRead() {
+        input.processValues(Batch::new).to("out");
+        var driver = new TopologyTestDriver(builder.build(), harness.settings());
+        var output = driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer());
+        driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
+                .pipeInput("a", "1");
+
+        driver.close();
+
+        assertThat(output.readValuesToList()).containsExactly("1");
     }
 
     /** The join has a transformer of its own, for the rows that it looks up. */
