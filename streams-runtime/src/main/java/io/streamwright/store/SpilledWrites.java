@@ -12,7 +12,6 @@ import io.streamwright.store.spill.SpilledEntries;
 import io.streamwright.store.view.CommitInFlight;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;

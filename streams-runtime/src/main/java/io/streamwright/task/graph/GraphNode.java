@@ -43,6 +43,9 @@ public abstract class GraphNode {
     /** Whether closing it runs user code: a processor, a transformer, or a wrapper's decorator. */
     boolean hasUserCode;
 
+    /** Whether the running processor is a user's or a wrapper's, and so may catch the exception of {@code forward}. */
+    boolean mayCatch;
+
     /** Null unless the node's details are published. */
     @Nullable
     BusyTimer busy;

@@ -293,7 +293,7 @@ public final class NodeContext extends TaskWideContext
 
     /** Returns whether the task continues if this processor catches a failure of its descendants. */
     private boolean mayCatch(RecordFault fault) {
-        if (!node.time().isBuiltIn()) {
+        if (node.mayCatch && node.postponed == null) {
             return faults.release(fault);
         }
         if (node.postponed != null) {

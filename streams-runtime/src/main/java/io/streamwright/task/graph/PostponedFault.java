@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * interrupts no operator with stores and no update of a table: those finish, and pass the update to their other children, before it
  * goes on. Only the failing step is then left out, as after a skip. If another table needs that very step, the task fails regardless.
  *
- * <p>Only the operators behind a user's processor have one. Confined to the task's thread.
+ * <p>Only the operators behind a user's processor or a wrapper have one. Confined to the task's thread.
  */
 final class PostponedFault {
     private final RecordFaults faults;

@@ -17,13 +17,22 @@ final class PostponingOperators {
         Set<GraphNode> behindUserCode = new HashSet<>();
         Set<GraphNode> ofTables = new HashSet<>();
         Set<String> feedingTables = new HashSet<>();
+        Set<String> connected = new HashSet<>();
+        Set<GraphNode> withState = new HashSet<>();
         for (GraphNode node : nodes) {
             if (!(node instanceof ProcessorStep step)) {
                 continue;
             }
             boolean isOperator = step.time().isBuiltIn();
-            if (!isOperator || behindUserCode.contains(step)) {
+            if (step.mayCatch) {
+                behindUserCode.add(step); // a decorator runs before its operator
+            }
+            if (behindUserCode.contains(step)) {
                 behindUserCode.addAll(List.of(step.children()));
+            }
+            // A join only looks up the stores of earlier nodes.
+            if (connected.addAll(step.stores()) || step.context().table().isPresent()) {
+                withState.add(step);
             }
             if (ofTables.contains(step) || step.context().table().isPresent()) {
                 for (GraphNode child : step.children()) {
@@ -42,7 +51,7 @@ final class PostponingOperators {
             // A sink that gets the updates of a table writes them for another task.
             if (ofTables.contains(node)
                     && (!(node instanceof ProcessorStep step)
-                            || !step.stores().isEmpty()
+                            || withState.contains(step)
                             || Stream.of(step.children()).map(GraphNode::name).anyMatch(feedingTables::contains))) {
                 feedingTables.add(node.name());
             }

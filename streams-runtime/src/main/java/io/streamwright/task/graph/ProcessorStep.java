@@ -136,7 +136,8 @@ final class ProcessorStep extends GraphNode {
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
         }
         running = created;
-        hasUserCode |= !ProcessorNode.isOfDsl(instance);
+        mayCatch = !time().isBuiltIn() || !ProcessorNode.isOfDsl(instance);
+        hasUserCode |= mayCatch;
         BooleanSupplier hasScanned = context.watchStores(task.stores()::scansOf);
         BooleanSupplier hasRead = context.watchStores(task.stores()::readsOf);
         try {

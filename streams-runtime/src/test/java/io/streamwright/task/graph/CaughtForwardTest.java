@@ -1,10 +1,13 @@
 package io.streamwright.task.graph;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.TopologyConfig;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -12,7 +15,14 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyProcessorContext;
+import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.ProcessorWrapper;
+import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
+import io.streamwright.processor.api.WrappedProcessorSupplier;
 import io.streamwright.testing.TopologyTestDriver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** A processor tries each record twice, and then notes it as rejected. */
 final class CaughtForwardTest {
-    private final StreamsBuilder builder = new StreamsBuilder();
+    private StreamsBuilder builder = new StreamsBuilder();
     private final Properties settings = new Properties();
     private final List<String> rejected = new ArrayList<>();
     private final KStream<String, String> tried =
@@ -107,6 +117,43 @@ final class CaughtForwardTest {
     }
 
     @Test
+    void joinWithoutAStoreFails_taskContinues() {
+        tried.toTable()
+                .leftJoin(builder.<String, String>table("other"), (text, _) -> checked(text))
+                .toStream()
+                .to("out");
+
+        assertThat(run("out", "a", "x", "b")).containsExactly("a", "b");
+    }
+
+    @Test
+    void materializedJoinFails_taskFailsAndSaysWhy() {
+        tried.toTable()
+                .leftJoin(
+                        builder.<String, String>table("other"), (text, _) -> checked(text), Materialized.as("joined"));
+
+        assertThatThrownBy(() -> run("out", "x")).hasStackTraceContaining("a table would miss the update");
+    }
+
+    @Test
+    void wrapperCatchesTheFailureOfASink_taskContinues() {
+        settings.put("application.id", "app");
+        settings.put("bootstrap.servers", "unused:1");
+        settings.put("processor.wrapper.class", Catching.class);
+        builder = new StreamsBuilder(new TopologyConfig(new StreamsConfig(settings)));
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .to(
+                        "out",
+                        Produced.valueSerde(Serdes.serdeFrom(
+                                (_, text) -> checked(text).getBytes(UTF_8), new StringDeserializer())));
+
+        assertThat(run("out", "a", "x", "b")).containsExactly("a", "axb");
+    }
+
+    @Test
     void failureBehindATableIsNotCaught_taskFails() {
         builder.<String, String>stream("other")
                 .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
@@ -140,6 +187,38 @@ final class CaughtForwardTest {
             }
             return driver.createOutputTopic(output, new StringDeserializer(), new StringDeserializer())
                     .readValuesToList();
+        }
+    }
+
+    /** Drops each record for which an operator that keeps its key throws. */
+    public static final class Catching implements ProcessorWrapper {
+        @Override
+        public <K, V, KOut, VOut> WrappedProcessorSupplier<K, V, KOut, VOut> wrapProcessorSupplier(
+                String name, ProcessorSupplier<K, V, KOut, VOut> supplier) {
+            return ProcessorWrapper.asWrapped(supplier);
+        }
+
+        @Override
+        public <K, V, VOut> WrappedFixedKeyProcessorSupplier<K, V, VOut> wrapFixedKeyProcessorSupplier(
+                String name, FixedKeyProcessorSupplier<K, V, VOut> supplier) {
+            return () -> {
+                FixedKeyProcessor<K, V, VOut> operator = supplier.get();
+                return new FixedKeyProcessor<>() {
+                    @Override
+                    public void init(FixedKeyProcessorContext<K, VOut> context) {
+                        operator.init(context);
+                    }
+
+                    @Override
+                    public void process(FixedKeyRecord<K, V> record) {
+                        try {
+                            operator.process(record);
+                        } catch (StreamsException failure) {
+                            assertThat(failure).hasRootCauseInstanceOf(IllegalArgumentException.class);
+                        }
+                    }
+                };
+            };
         }
     }
 
