@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import java.util.function.Consumer;
 import com.google.common.base.Suppliers;
 import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.BytesIterator;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: nothing writes to the overlay any more. Its own index of keys belongs to the task's thread, so the first scan sorts another.
  */
-final class SealedWrites implements CommitInFlight.Writes {
+final class SealedWrites implements CommitInFlight.Writes, SnapshotAfterWrites.Writes {
     private final Overlay overlay;
     private final Supplier<NavigableMap<Bytes, Change>> sorted = Suppliers.memoize(this::sort);
 
@@ -52,47 +53,27 @@ final class SealedWrites implements CommitInFlight.Writes {
 
     @Override
     public CommittedSnapshot after(CommittedSnapshot committed) {
-        return new After(committed);
+        return new SnapshotAfterWrites(committed, this, () -> {});
     }
 
-    private final class After implements CommittedSnapshot {
-        private final CommittedSnapshot before;
+    @Override
+    public @Nullable Change find(Bytes key) {
+        return overlay.find(key);
+    }
 
-        After(CommittedSnapshot before) {
-            this.before = before;
-        }
+    @Override
+    public BytesIterator over(BytesIterator before, KeyRange range, boolean forward) {
+        NavigableMap<Bytes, Change> inRange = range.of(sorted.get());
+        List<Change> changes = (forward ? inRange : inRange.descendingMap())
+                .values().stream()
+                        .map(write -> new Change(
+                                Bytes.wrap(write.key().get().clone()), write.bytes(), write.start(), write.length()))
+                        .toList();
+        return new MergedIterator(changes, before, forward, closed -> {});
+    }
 
-        @Override
-        public byte @Nullable [] get(Bytes key) {
-            Change write = overlay.find(key);
-            return write == null ? before.get(key) : write.value();
-        }
-
-        @Override
-        public BytesIterator iterate(KeyRange range, boolean forward) {
-            NavigableMap<Bytes, Change> inRange = range.of(sorted.get());
-            List<Change> changes = (forward ? inRange : inRange.descendingMap())
-                    .values().stream()
-                            .map(write -> new Change(
-                                    Bytes.wrap(write.key().get().clone()),
-                                    write.bytes(),
-                                    write.start(),
-                                    write.length()))
-                            .toList();
-            return new MergedIterator(changes, before.iterate(range, forward), forward, closed -> {});
-        }
-
-        @Override
-        public long approximateEntries() {
-            long added = sorted.get().values().stream()
-                    .mapToLong(write -> write.addedEntries(before.get(write.key())))
-                    .sum();
-            return Math.max(0, before.approximateEntries() + added);
-        }
-
-        @Override
-        public void close() {
-            before.close();
-        }
+    @Override
+    public void forEachChange(Consumer<Change> action) {
+        overlay.forEachChange(action);
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread. Once the overlay is sealed, queries may use it as the writes of a commit in flight.
  */
-final class SpilledWrites implements CommitInFlight.Writes {
+final class SpilledWrites implements CommitInFlight.Writes, SnapshotAfterWrites.Writes {
     private static final int DELETION = -1;
     private static final int FIXED_BYTES = Integer.BYTES + Long.BYTES + 1;
     private static final byte[] NOTHING = {};
@@ -73,9 +73,8 @@ final class SpilledWrites implements CommitInFlight.Writes {
         return new StoreWrite(entry.key().get(), change.value(), timestamp, headers, undoesInsert);
     }
 
-    /** Returns the last write of a key; null if there is none. */
-    @Nullable
-    Change find(Bytes key) {
+    @Override
+    public @Nullable Change find(Bytes key) {
         SpilledEntries.Entry entry = entries.get(key);
         return entry == null ? null : changeOf(entry);
     }
@@ -98,7 +97,8 @@ final class SpilledWrites implements CommitInFlight.Writes {
         entries.forEachByKey(entry -> action.accept(writeOf(entry)));
     }
 
-    void forEachChange(Consumer<Change> action) {
+    @Override
+    public void forEachChange(Consumer<Change> action) {
         entries.forEachByKey(entry -> action.accept(changeOf(entry)));
     }
 
@@ -128,8 +128,9 @@ final class SpilledWrites implements CommitInFlight.Writes {
         }
     }
 
-    /** Returns the entries of a range as they are after these writes. Closing the result closes {@code before}, and so does a failure. */
-    BytesIterator over(BytesIterator before, KeyRange range, boolean forward) {
+    /** A failure closes {@code before} too. */
+    @Override
+    public BytesIterator over(BytesIterator before, KeyRange range, boolean forward) {
         SpilledEntries.Cursor cursor = null;
         try {
             cursor = entries.iterate(range, forward);
@@ -168,39 +169,7 @@ final class SpilledWrites implements CommitInFlight.Writes {
             committed.close();
             throw new StreamsRebalancingException("the store is about to restore its last commit: ask again later");
         }
-        return new After(committed);
-    }
-
-    private final class After implements CommittedSnapshot {
-        private final CommittedSnapshot before;
-
-        After(CommittedSnapshot before) {
-            this.before = before;
-        }
-
-        @Override
-        public byte @Nullable [] get(Bytes key) {
-            Change write = find(key);
-            return write == null ? before.get(key) : write.value();
-        }
-
-        @Override
-        public BytesIterator iterate(KeyRange range, boolean forward) {
-            return over(before.iterate(range, forward), range, forward);
-        }
-
-        @Override
-        public long approximateEntries() {
-            var count = new AtomicLong(before.approximateEntries());
-            forEachChange(write -> count.addAndGet(write.addedEntries(before.get(write.key()))));
-            return Math.max(0, count.get());
-        }
-
-        @Override
-        public void close() {
-            before.close();
-            entries.close();
-        }
+        return new SnapshotAfterWrites(committed, this, entries::close);
     }
 
     /** Stands at the current write, or else at the current older entry. */
