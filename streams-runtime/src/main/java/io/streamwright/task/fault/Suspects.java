@@ -7,9 +7,11 @@ import io.streamwright.loop.Clock;
 import io.streamwright.topology.Suspicion;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The task rewinds after each failure, so the suspect keeps later records from running. Once it is overdue, the task therefore makes a
  * <em>trial</em>: it passes over that failure and any further ones, until it has a control or no more input at hand.
  * <b>Invariant: a trial reaches no handler, and ends with a rewind before the task's turn does.</b>
+ *
+ * <p>The records that a rewind repeats have filled their caches before the outage. So they are controls only if a trial meets no other suspect.
  *
  * <p>Confined to the task's thread.
  */
@@ -76,9 +80,12 @@ public final class Suspects {
         Suspect suspect = suspects.remove(id);
         if (suspect == null || nowNanos - suspect.failedNanos > EXPIRY_NANOS) {
             suspect = new Suspect(new Suspicion(nowNanos), at.processorNodeId(), control);
+            suspect.passed = passed;
         } else if (!suspect.isAtFault) {
-            suspect.isAtFault = suspect.suspicion.failedAgain(nowNanos, passed > suspect.passed);
+            suspect.isAtFault = suspect.suspicion.failedAgain(nowNanos, suspect.hasControl);
         }
+        suspect.hasControl = false;
+        suspect.followsOthers = passed > suspect.passed;
         suspect.failedNanos = nowNanos;
         suspect.passed = passed;
         suspects.putLast(id, suspect);
@@ -92,6 +99,9 @@ public final class Suspects {
         }
         if (trial == null && suspect.suspicion.isOverdue(nowNanos)) {
             trial = new Trial(suspect, retriable(at, error), nowNanos);
+        }
+        if (trial != null) {
+            trial.met.add(suspect);
         }
         return trial == null;
     }
@@ -112,7 +122,11 @@ public final class Suspects {
 
     /** Returns whether a trial runs and has found a control. Call it between units of work. */
     boolean hasControlPassed() {
-        return trial != null && passed(trial.suspect.node, trial.suspect.control) > trial.suspect.passed;
+        return trial != null && isOvertaken(trial.suspect);
+    }
+
+    private boolean isOvertaken(Suspect suspect) {
+        return passed(suspect.node, suspect.control) > suspect.passed;
     }
 
     /** Returns the exception that ends the trial; null if none runs. */
@@ -130,6 +144,11 @@ public final class Suspects {
     }
 
     void rewound() {
+        if (trial != null) {
+            for (Suspect suspect : trial.met) {
+                suspect.hasControl = isOvertaken(suspect) || (suspect.followsOthers && trial.met.size() == 1);
+            }
+        }
         trial = null;
     }
 
@@ -163,6 +182,12 @@ public final class Suspects {
         /** How many controls had passed its node at its last failure. */
         long passed;
 
+        /** Whether others had passed between its last two failures. */
+        boolean followsOthers;
+
+        /** Whether a trial has found a control since its last failure. */
+        boolean hasControl;
+
         boolean isAtFault;
         boolean isDecided;
 
@@ -177,6 +202,7 @@ public final class Suspects {
         final Suspect suspect;
         final LogCallFailedException end;
         final long startNanos;
+        final Set<Suspect> met = new HashSet<>();
         int failures;
 
         Trial(Suspect suspect, LogCallFailedException end, long startNanos) {

@@ -105,6 +105,31 @@ final class OutagesTest {
         }
     }
 
+    @Test
+    void longOutageWhileACacheServesTheRecordsThatARewindRepeats_skipsNothing() {
+        fails = value -> !value.equals("cached") && failures < 600;
+        try (var app = start(Place.PROCESSOR, "step")) {
+            app.driver.commitByHand();
+            pipeTogether(app, "a=cached", "b=2", "c=3");
+            app.driver.commit();
+
+            assertThat(app.read("out")).containsExactly("a=cached", "b=2", "c=3");
+        }
+    }
+
+    @Test
+    void onlyTheLastRecordKeepsFailing_itReachesTheHandler() {
+        fails = "bad"::equals;
+        try (var app = start(Place.PROCESSOR, "step")) {
+            app.driver.commitByHand();
+            pipeTogether(app, "a=1", "b=bad");
+            app.driver.commit();
+
+            assertThat(app.read("out")).containsExactly("a=1");
+            assertThat(app.deadLetters()).hasSize(1);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"DESERIALIZER", "SERIALIZER"})
     void tombstonesPassDuringAnOutage_skipsNothing(Place place) {
