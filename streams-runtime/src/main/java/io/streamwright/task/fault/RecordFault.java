@@ -24,6 +24,11 @@ public final class RecordFault extends StreamsException {
         this.deadLetters = List.copyOf(deadLetters);
     }
 
+    /** Returns the fault for the exception of a processor's {@code close()}, which no handler gets. */
+    public static RecordFault ofClosing(StreamsException failure) {
+        return new RecordFault(String.valueOf(failure.getMessage()), "", failure, List.of()).wrappedIn(Wrapper.NONE);
+    }
+
     /**
      * Returns a copy with the same location and dead letters whose cause is {@code failure}, the fatal transaction
      * error that this record error led to.

@@ -302,7 +302,7 @@ final class ProcessorStep extends GraphNode {
                 faults.unprocessed(task.faultContext(this), null, downstream);
             }
             faults.check();
-            throw failureToClose(context.taskId(), e);
+            throw RecordFault.ofClosing(failureToClose(context.taskId(), e));
         }
         faults.check();
         task.punctuations().cancelAll(this);
