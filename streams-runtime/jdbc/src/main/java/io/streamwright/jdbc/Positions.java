@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
 import io.streamwright.sink.SinkPosition;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
@@ -109,19 +110,28 @@ final class Positions {
     /** Checks in one statement that the open transaction has these results of {@link #move}. Only the commit may follow. */
     static void confirm(Session session, Collection<Claim> moved) throws SQLException {
         // A lookup for each row, since a scan would lock other partitions at some isolation levels.
-        String lookup = "SELECT 1 FROM " + TABLE + " WHERE " + OF_PARTITION + " AND epoch = ? AND "
+        String lookup = "SELECT epoch FROM " + TABLE + " WHERE " + OF_PARTITION + " AND epoch = ? AND "
                 + session.dialect().hasBegun();
-        List<Integer> found = session.query(
+        List<Long> found = session.query(
                 String.join(" UNION ALL ", Collections.nCopies(moved.size(), lookup)),
-                _ -> 1,
+                Positions::epochOf,
                 moved.stream()
                         .flatMap(claim -> Stream.<Object>of(
                                 claim.partition().topic(), claim.partition().partition(), claim.epoch()))
                         .toArray());
-        if (found.size() != moved.size()) {
+        if (!moved.stream().map(Claim::epoch).allMatch(found::contains)) {
             throw new ApplicationRecoverableTransactionException("the transaction for "
                     + moved.stream().map(Claim::partition).toList()
                     + " no longer has its positions: the driver has reconnected, or the database has rolled it back");
+        }
+    }
+
+    /** For a query that it has repeated, MariaDB's driver can return a row that does not exist. So only its value counts. */
+    private static long epochOf(ResultSet row) throws SQLException {
+        try {
+            return row.getLong(1);
+        } catch (RuntimeException e) {
+            throw new SQLException("the driver has returned a row that it cannot read", e);
         }
     }
 

@@ -112,13 +112,28 @@ final class UnreliableConnectionsTest {
         assertThat(rows()).isEmpty();
     }
 
+    @Test
+    void driverRepeatsThePreparedCheckOnAReplicaThatLags_nothingCommits() throws Exception {
+        database = new FaultyDatabase(Product.MARIADB, directory);
+        var writer = insert(Database.of(database.reconnectingUrl(true) + "&useServerPrepStmts=true"))
+                .open(PARTITION);
+        Runnable promotion = database.replica();
+        write(writer, 1);
+        var failover = database.proxy().failOverAt("AND @streamwright_wait IS NOT NULL", 1, promotion);
+
+        assertThatThrownBy(() -> write(writer, 2, 3)).isInstanceOf(ApplicationRecoverableTransactionException.class);
+
+        assertThat(failover).isCompleted();
+        assertThat(rows()).isEmpty();
+    }
+
     /** The driver does not record what it replays. */
     @Test
     void driverReplaysOnlyTheEndOfATransaction_nothingCommits() throws Exception {
         var sink = insert(replaying());
         var writer = sink.open(PARTITION);
         var _ = database.proxy().cutAt(FaultyDatabase.PAD, 1);
-        var second = database.proxy().cutAt("SELECT 1 FROM " + Positions.TABLE, 1);
+        var second = database.proxy().cutAt("SELECT epoch FROM " + Positions.TABLE, 1);
 
         assertThatThrownBy(() -> write(writer, 1, 2)).isInstanceOf(ApplicationRecoverableTransactionException.class);
 
