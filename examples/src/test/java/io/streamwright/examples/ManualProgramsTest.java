@@ -11,6 +11,7 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.testing.TopologyTestDriver;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -107,8 +108,10 @@ final class ManualProgramsTest {
         // when
         URL[] classes = {directory.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
-            loader.loadClass("WordCount").getMethod("main", String[].class).invoke(null, (Object)
-                    new String[] {address});
+            Class<?> program = loader.loadClass("WordCount");
+            Method main = program.getDeclaredMethod("main", String[].class);
+            main.setAccessible(true);
+            main.invoke(program.getConstructor().newInstance(), (Object) new String[] {address});
         }
 
         // then

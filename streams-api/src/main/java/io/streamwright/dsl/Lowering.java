@@ -196,15 +196,16 @@ final class Lowering {
     }
 
     private void streamStep(StreamStep node) {
-        if (node.work() instanceof StepWork.FixedKey fixedKey) {
-            graph.addFixedKeyProcessor(node.name(), fixedKey.supplier(), plan.parentNames(node));
-        } else if (node.work() instanceof StepWork.FreeKey freeKey) {
-            addStored(node.name(), freeKey.supplier(), shared.of(node), plan.parentNames(node));
-        } else if (node.work() instanceof StepWork.Cogrouped cogrouped) {
-            TableRole role = roles.roleSharing(cogrouped.store());
-            addStored(node.name(), cogrouped.operation().inRole(role), shared.of(node), plan.parentNames(node));
-        } else if (node.work() instanceof StepWork.ToSink) {
-            sinks.addReader(node);
+        switch (node.work()) {
+            case StepWork.FixedKey fixedKey ->
+                graph.addFixedKeyProcessor(node.name(), fixedKey.supplier(), plan.parentNames(node));
+            case StepWork.FreeKey freeKey ->
+                addStored(node.name(), freeKey.supplier(), shared.of(node), plan.parentNames(node));
+            case StepWork.Cogrouped cogrouped -> {
+                TableRole role = roles.roleSharing(cogrouped.store());
+                addStored(node.name(), cogrouped.operation().inRole(role), shared.of(node), plan.parentNames(node));
+            }
+            case StepWork.ToSink _ -> sinks.addReader(node);
         }
         if (!node.stores().isEmpty()) {
             graph.connect(node.name(), node.stores());

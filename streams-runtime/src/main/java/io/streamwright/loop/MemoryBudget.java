@@ -1,7 +1,6 @@
 package io.streamwright.loop;
 
 import com.google.common.math.LongMath;
-import com.google.common.primitives.Longs;
 import io.streamwright.bytes.ProcessMemory;
 import java.math.RoundingMode;
 import java.util.Optional;
@@ -41,8 +40,7 @@ public record MemoryBudget(OptionalLong totalBytes, long heapBytes) {
         // cache.
         long wantedBytes =
                 Math.max(USUAL_CACHE_BYTES, Math.min(spareBytes / SPARE_BYTES_PER_CACHE_BYTE, heapBytes / 2));
-        return Longs.constrainToRange(
-                (spareBytes - JVM_BYTES) / AVAILABLE_BYTES_PER_CACHE_BYTE, MIN_CACHE_BYTES, wantedBytes);
+        return Math.clamp((spareBytes - JVM_BYTES) / AVAILABLE_BYTES_PER_CACHE_BYTE, MIN_CACHE_BYTES, wantedBytes);
     }
 
     /** Returns the memory beside the heap that neither the JVM nor RocksDB needs. */

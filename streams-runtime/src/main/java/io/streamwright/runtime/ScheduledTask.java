@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import com.google.common.primitives.Longs;
 import io.streamwright.task.Task;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -76,7 +75,7 @@ final class ScheduledTask {
      */
     void ranFor(long elapsedMs) {
         long maxSavedMs = task.recordsAndResults() > 0 ? MAX_SAVED_MS : 0; // the steps of opening save nothing
-        overrunMs = Longs.constrainToRange(overrunMs + elapsedMs - Task.TURN_MS, -maxSavedMs, MAX_OVERRUN_MS);
+        overrunMs = Math.clamp(overrunMs + elapsedMs - Task.TURN_MS, -maxSavedMs, MAX_OVERRUN_MS);
         changed();
     }
 

@@ -9,7 +9,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
@@ -509,7 +508,7 @@ final class RestorePlan {
         Map<TopicPartition, Long> ends = topics.endOffsets(saved.keySet());
         return Map.copyOf(Maps.transformEntries(
                 saved,
-                (partition, offset) -> Longs.constrainToRange(
+                (partition, offset) -> Math.clamp(
                         offset + by, requireNonNull(starts.get(partition)), requireNonNull(ends.get(partition)))));
     }
 

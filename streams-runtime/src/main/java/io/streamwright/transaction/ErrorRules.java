@@ -41,7 +41,7 @@ public record ErrorRules(
 
     /** Returns the exponential backoff, with jitter, after this many consecutive failures. */
     public long backoffMs(int failuresInARow) {
-        int doublings = Math.max(0, Math.min(MAX_DOUBLINGS, failuresInARow - 1));
+        int doublings = Math.clamp(failuresInARow - 1L, 0, MAX_DOUBLINGS);
         long firstMs = Math.min(MAX_BACKOFF_MS, retryBackoffMs);
         return jitter.spread(Math.min(MAX_BACKOFF_MS, firstMs << doublings));
     }

@@ -34,7 +34,7 @@ public final class PaymentWriter implements AutoCloseable {
         this.writer = writer;
         this.payments = payments;
         this.perSecond = perSecond;
-        this.batchesPerSecond = Math.max(1, Math.min(MAX_BATCHES_PER_SECOND, MARKERS_PER_SECOND / partitions));
+        this.batchesPerSecond = Math.clamp(MARKERS_PER_SECOND / partitions, 1, MAX_BATCHES_PER_SECOND);
     }
 
     /**

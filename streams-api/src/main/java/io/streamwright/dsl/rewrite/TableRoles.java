@@ -108,12 +108,11 @@ public final class TableRoles {
         if (node instanceof TableNode table) {
             table.keptIn().ifPresent(store -> kept.put(table.id(), store));
         }
-        if (node instanceof TableJoin join) {
-            takeInJoin(join);
-        } else if (node instanceof ForeignKeyJoin join) {
-            takeInForeignKeyJoin(join);
-        } else if (node instanceof StreamTableJoin join) {
-            makeBeKept(table(join.table()));
+        switch (node) {
+            case TableJoin join -> takeInJoin(join);
+            case ForeignKeyJoin join -> takeInForeignKeyJoin(join);
+            case StreamTableJoin join -> makeBeKept(table(join.table()));
+            default -> {}
         }
         if (node instanceof TableJoin
                 || node instanceof ForeignKeyJoin

@@ -1,6 +1,5 @@
 package io.streamwright.change.correct;
 
-import com.google.common.primitives.Ints;
 import io.streamwright.change.fill.KeyScan;
 import io.streamwright.change.fill.StoreAccess;
 import io.streamwright.control.Entry;
@@ -60,7 +59,7 @@ final class TableScan implements AutoCloseable {
     void restore(MendMark mark, OffsetValues committed) {
         keys = mark.keys();
         failures = mark.failures();
-        index = Ints.constrainToRange((int) committed.get(STORE), 0, keyStores.size() - 1);
+        index = Math.clamp(committed.get(STORE), 0, keyStores.size() - 1);
         scan = scanOf(index);
         scan.restore(committed, /* repeats= */ true);
     }

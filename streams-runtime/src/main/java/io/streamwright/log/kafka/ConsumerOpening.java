@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import com.google.common.primitives.Longs;
 import io.streamwright.loop.Clock;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -76,7 +75,7 @@ final class ConsumerOpening implements AutoCloseable {
 
     /** Returns when to poll again: soon at first, and less often the longer an attempt lasts. */
     synchronized long pollIntervalMs() {
-        return Longs.constrainToRange((clock.monotonicMs() - startedAtMs) / 4, 1, FIRST_BACKOFF_MS);
+        return Math.clamp((clock.monotonicMs() - startedAtMs) / 4, 1, FIRST_BACKOFF_MS);
     }
 
     private void attempt(Set<TopicPartition> partitions) {

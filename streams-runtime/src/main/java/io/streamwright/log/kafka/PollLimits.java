@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import com.google.common.primitives.Longs;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.log.ReaderOptions;
 import java.util.OptionalInt;
@@ -43,7 +42,7 @@ record PollLimits(int records, int bytes, int stepRecords, long stepBytes) {
                 : options.maxPollRecords();
         long stepBytes = HeapShare.STEP_OF_A_POLL.of(heapBytes);
         long fitting = stepBytes / (canDrop ? LARGE_RECORD_BYTES : HUGE_RECORD_BYTES);
-        int stepRecords = (int) Longs.constrainToRange(fitting, MIN_STEP_RECORDS, MAX_STEP_RECORDS);
+        int stepRecords = Math.clamp(fitting, MIN_STEP_RECORDS, MAX_STEP_RECORDS);
         return new PollLimits(
                 configuredRecords.orElse(records),
                 (int) Math.min(options.maxPollBytes(), HeapShare.POLL.of(heapBytes)),

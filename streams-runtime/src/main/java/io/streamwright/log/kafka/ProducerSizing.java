@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import com.google.common.primitives.Ints;
 import io.streamwright.bytes.HeapShare;
 import java.util.OptionalInt;
 
@@ -34,7 +33,7 @@ record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int
     int lingerMs() {
         return partitions.isEmpty()
                 ? MAX_LINGER_MS
-                : Ints.constrainToRange(partitions.getAsInt() / PARTITIONS_PER_LINGER_MS, MIN_LINGER_MS, MAX_LINGER_MS);
+                : Math.clamp(partitions.getAsInt() / PARTITIONS_PER_LINGER_MS, MIN_LINGER_MS, MAX_LINGER_MS);
     }
 
     /**

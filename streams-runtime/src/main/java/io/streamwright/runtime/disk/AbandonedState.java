@@ -61,8 +61,7 @@ public final class AbandonedState implements AutoCloseable {
 
     /** Starts the periodic cleanup. */
     public void start(Loops loops) {
-        long everyMs =
-                Math.max(LOOK_AT_MOST_EVERY.toMillis(), Math.min(LOOK_AT_LEAST_EVERY.toMillis(), delay.toMillis() / 2));
+        long everyMs = Math.clamp(delay.toMillis() / 2, LOOK_AT_MOST_EVERY.toMillis(), LOOK_AT_LEAST_EVERY.toMillis());
         loops.repeat("cleaner", everyMs, clock, this::look);
     }
 

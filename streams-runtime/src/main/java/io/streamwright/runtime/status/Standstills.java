@@ -2,7 +2,6 @@ package io.streamwright.runtime.status;
 
 import com.google.common.collect.Sets;
 import com.google.common.math.LongMath;
-import com.google.common.primitives.Longs;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.Wait;
@@ -88,8 +87,7 @@ final class Standstills {
         StatusSources.Settings settings = sources.settings();
         long timeoutMs = settings.task().transactionTimeoutMs();
         return LongMath.saturatedAdd(
-                settings.task().commitIntervalMs(),
-                Longs.constrainToRange(settings.requestTimeoutMs(), timeoutMs, 2 * timeoutMs));
+                settings.task().commitIntervalMs(), Math.clamp(settings.requestTimeoutMs(), timeoutMs, 2 * timeoutMs));
     }
 
     private boolean hasWork(TaskId task, TaskStatus status, Observation seen) {

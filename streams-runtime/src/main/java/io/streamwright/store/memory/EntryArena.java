@@ -107,7 +107,7 @@ public final class EntryArena {
                 chunks = Arrays.copyOf(chunks, 2 * lastChunk);
                 filled = Arrays.copyOf(filled, 2 * lastChunk);
             }
-            int usual = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, Math.max(bytes, expectedBytes) / 4));
+            int usual = Math.clamp(Math.max(bytes, expectedBytes) / 4, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES);
             chunks[lastChunk] = SPARE_CHUNKS.allocate(Math.max(size, usual));
             bytes += chunks[lastChunk].length;
         }

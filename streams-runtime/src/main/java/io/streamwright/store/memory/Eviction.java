@@ -2,7 +2,6 @@ package io.streamwright.store.memory;
 
 import static io.streamwright.store.memory.Coverage.NO_TIME;
 
-import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
@@ -63,7 +62,7 @@ final class Eviction {
             return Long.MAX_VALUE;
         }
         Arrays.sort(times, 0, count);
-        return times[(int) Longs.constrainToRange(sample.length * bytes / table.liveBytes(), 0, count - 1)];
+        return times[Math.clamp(sample.length * bytes / table.liveBytes(), 0, count - 1)];
     }
 
     /** Returns the addresses of about so many rows. The same entries always give the same sample. */

@@ -1,6 +1,5 @@
 package io.streamwright.store.memory;
 
-import com.google.common.primitives.Ints;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LastSteps;
@@ -44,8 +43,7 @@ public final class TieredStorage implements CommittedStorage {
     private static final int SPILLS_PER_BUDGET = 8;
 
     /** One for two cores. Scans and cache misses take them all. */
-    private static final int GLOBAL_STRIPES =
-            Ints.constrainToRange(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
+    private static final int GLOBAL_STRIPES = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
 
     private final CommittedStorage disk;
     private final StateMemory memory;

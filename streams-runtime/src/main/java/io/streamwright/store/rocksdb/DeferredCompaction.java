@@ -1,6 +1,5 @@
 package io.streamwright.store.rocksdb;
 
-import com.google.common.primitives.Longs;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ColumnFamilyHandle;
@@ -92,7 +91,7 @@ final class DeferredCompaction {
     }
 
     private synchronized void earn(long amount) {
-        long next = Longs.constrainToRange(credit + amount, -MAX_CREDIT, MAX_CREDIT);
+        long next = Math.clamp(credit + amount, -MAX_CREDIT, MAX_CREDIT);
         credit = next;
         defer(next >= (defers ? 1 : MIN_CREDIT));
         adjust();

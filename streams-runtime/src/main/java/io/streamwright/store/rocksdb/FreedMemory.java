@@ -1,6 +1,5 @@
 package io.streamwright.store.rocksdb;
 
-import com.google.common.primitives.Longs;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.MemoryBudget;
 import java.io.IOException;
@@ -62,7 +61,7 @@ final class FreedMemory {
                                 null);
             }
             dueMs.set(startMs
-                    + Longs.constrainToRange(
+                    + Math.clamp(
                             INTERVAL_PER_DURATION * (clock.monotonicMs() - startMs), MIN_INTERVAL_MS, MAX_INTERVAL_MS));
             return isFull;
         } catch (IOException | JMException unsupported) {

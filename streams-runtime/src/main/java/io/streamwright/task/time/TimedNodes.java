@@ -15,6 +15,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,16 +60,15 @@ record TimedNodes(
         Set<String> processors = new HashSet<>();
         for (TopologyNode node : subTopology.nodes()) {
             node.parents().forEach(parent -> ofNode.putAll(node.name(), List.copyOf(ofNode.get(parent))));
-            if (node instanceof SourceNode) {
-                ofNode.put(node.name(), node.name());
-            } else if (node instanceof ProcessorNode processor
-                    && !processor.work().isBuiltIn()) {
-                processors.add(node.name());
-            } else if (node instanceof SinkNode sink
-                    && sink.target() instanceof SinkNode.FixedTopic fixed
-                    && fixed.topic().internal()) {
-                sinks.put(fixed.topic().resolve(applicationId), node.name());
-                sources.putAll(fixed.topic().resolve(applicationId), ofNode.get(node.name()));
+            switch (node) {
+                case SourceNode _ -> ofNode.put(node.name(), node.name());
+                case ProcessorNode processor when !processor.work().isBuiltIn() -> processors.add(node.name());
+                case SinkNode sink
+                when sink.target() instanceof SinkNode.FixedTopic(TopicRef topic) && topic.internal() -> {
+                    sinks.put(topic.resolve(applicationId), node.name());
+                    sources.putAll(topic.resolve(applicationId), ofNode.get(node.name()));
+                }
+                case ProcessorNode _, SinkNode _ -> {}
             }
         }
         List<String> names = Lists.transform(subTopology.nodes(), TopologyNode::name);

@@ -1,7 +1,6 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
-import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
@@ -162,7 +161,7 @@ public final class UpstreamMonitor {
     Progress latest(long nowMs, boolean isUrgent) {
         long shortestMs = isUrgent ? shortestIntervalMs : SLOW_INTERVAL_MS;
         long grownMs = (nowMs - changedAtMs - GROWS_AFTER_MS) / 4;
-        long intervalMs = Longs.constrainToRange(grownMs, shortestMs, longestIntervalMs);
+        long intervalMs = Math.clamp(grownMs, shortestMs, longestIntervalMs);
         long dueMs = readAtMs + Math.max(intervalMs, isThrottled ? THROTTLED_FACTOR * shortestMs : 0);
         Future<Long> last = lastRefresh.get();
         if (background != null && nowMs >= dueMs && last.isDone()) {

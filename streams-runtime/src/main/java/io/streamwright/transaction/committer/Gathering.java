@@ -1,6 +1,5 @@
 package io.streamwright.transaction.committer;
 
-import com.google.common.primitives.Longs;
 import io.streamwright.loop.SteppedLoop;
 import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
@@ -116,7 +115,7 @@ public class Gathering {
     }
 
     final void ended(long nowMs) {
-        waitMs = Longs.constrainToRange((nowMs - sentMs) / WAITS_PER_TRANSACTION, MIN_WAIT_MS, MAX_WAIT_MS);
+        waitMs = Math.clamp((nowMs - sentMs) / WAITS_PER_TRANSACTION, MIN_WAIT_MS, MAX_WAIT_MS);
         endedMs = nowMs;
         isStarted = false;
         isSending = false;

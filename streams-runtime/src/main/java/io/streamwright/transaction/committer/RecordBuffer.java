@@ -2,7 +2,6 @@ package io.streamwright.transaction.committer;
 
 import static io.streamwright.transaction.committer.BufferBudget.MAX_CHUNK_BYTES;
 
-import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkFile;
@@ -124,7 +123,7 @@ class RecordBuffer {
     }
 
     private void startChunk(int minBytes) {
-        int bytes = Math.max(minBytes, Ints.constrainToRange(2 * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
+        int bytes = Math.max(minBytes, Math.clamp(2L * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
         endChunk(heapBytes > MAX_CHUNK_BYTES && budget.mustOverflow(heapBytes));
         chunk = ByteBuffer.wrap(budget.spareChunks.allocate(bytes));
         if (overflow == null) {
