@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -27,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Rule: a read counts only if it is tied to a write that no commit of the partition has followed.</b> A former coordinator cannot write.
  *
  * <ul>
- *   <li>If this member has asked for a commit in the present generation, the read must return that commit. Otherwise the transaction was
+ *   <li>If this member has asked for a commit since it last joined, the read must return that commit. Otherwise the transaction was
  *       aborted, or the response is old. A rebalance decides which.
- *   <li>All other commits precede the generation. So the coordinator that has written it must return the same offsets, to the member's consumer.
+ *   <li>All other commits precede that join, which has written a generation or a static member's new id. So the coordinator of the join must
+ *       return the same offsets, to the member's consumer.
  * </ul>
  *
  * <p>Thread-safe, but only the thread that polls the consumer may call {@link #serve}.
@@ -42,7 +44,7 @@ final class CurrentOffsets {
     private final Runnable requestRebalance;
     private final Map<TopicPartition, Commit> lastCommits = new ConcurrentHashMap<>();
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger doubtedGeneration = new AtomicInteger(Integer.MIN_VALUE);
+    private final AtomicReference<@Nullable ConsumerGroupMetadata> doubted = new AtomicReference<>();
 
     CurrentOffsets(Consumer<?, ?> consumer, Runnable requestRebalance) {
         this.consumer = consumer;
@@ -50,19 +52,20 @@ final class CurrentOffsets {
     }
 
     /** Notes the offsets of a transaction, before its commit is requested. */
-    void committing(Map<TopicPartition, OffsetAndMetadata> offsets, int generation) {
-        offsets.forEach((partition, offset) -> lastCommits.put(partition, new Commit(offset, generation)));
+    void committing(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member) {
+        offsets.forEach((partition, offset) -> lastCommits.put(partition, new Commit(offset, member)));
     }
 
     /** Implements {@link io.streamwright.log.GroupMembership#confirmOffsets}. */
-    void confirm(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read, int generation) {
+    void confirm(
+            Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read, ConsumerGroupMetadata member) {
         Set<TopicPartition> earlier = new HashSet<>();
         for (TopicPartition partition : partitions) {
             Commit last = lastCommits.get(partition);
-            if (last == null || last.generation() < generation) {
+            if (last == null || !last.member().equals(member)) {
                 earlier.add(partition);
             } else if (!isSame(last.offset(), read.get(partition))) {
-                if (doubtedGeneration.getAndAccumulate(generation, Math::max) < generation) {
+                if (!member.equals(doubted.getAndSet(member))) {
                     requestRebalance.run();
                 }
                 throw new UnstableOffsetCommitException("the offset of " + partition
@@ -118,7 +121,7 @@ final class CurrentOffsets {
         return !reads.isEmpty();
     }
 
-    private record Commit(OffsetAndMetadata offset, int generation) {}
+    private record Commit(OffsetAndMetadata offset, ConsumerGroupMetadata member) {}
 
     private record Read(
             Set<TopicPartition> partitions, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> reply) {}

@@ -340,7 +340,7 @@ final class KafkaMembership implements GroupMembership {
     static void committing(
             GroupMembership membership, ConsumerGroupMetadata sent, Map<TopicPartition, OffsetAndMetadata> offsets) {
         if (membership instanceof KafkaMembership own) {
-            own.offsets.committing(offsets, sent.generationId());
+            own.offsets.committing(offsets, sent);
         }
     }
 
@@ -417,7 +417,7 @@ final class KafkaMembership implements GroupMembership {
     @Override
     public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
         requireMember();
-        offsets.confirm(partitions, read, generation());
+        offsets.confirm(partitions, read, rebalances.place());
     }
 
     private void requireMember() {
