@@ -17,7 +17,7 @@ import java.util.Set;
  * Builds a {@link Blueprint}, the validated form of a topology that tasks run, by resolving each node's connected
  * stores and internal topics. Not thread-safe.
  */
-final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
+final class BlueprintAssembly {
     private final Map<String, StoreBuilder<?>> stores;
     private final Map<String, Set<String>> storesOf;
     private final Map<String, RepartitionTopic> repartitionTopics;
@@ -79,8 +79,7 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
         List<SubTopology> globals = new ArrayList<>();
         for (int id = 0; id < groups.size(); id++) {
             List<TopologyNode> group = groups.get(id);
-            List<TopologyNode> complete =
-                    group.stream().map(node -> node.match(this)).toList();
+            List<TopologyNode> complete = group.stream().map(this::complete).toList();
             boolean isGlobal = group.stream().anyMatch(node -> globalKeepers.contains(node.name()));
             (isGlobal ? globals : parts)
                     .add(new SubTopology(id, complete, storesUsedBy(group), callSitesOf(group), joins.of(group)));
@@ -117,8 +116,15 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
         return used;
     }
 
-    @Override
-    public TopologyNode source(SourceNode node) {
+    private TopologyNode complete(TopologyNode node) {
+        return switch (node) {
+            case SourceNode source -> source(source);
+            case ProcessorNode processor -> processor(processor);
+            case SinkNode sink -> sink(sink);
+        };
+    }
+
+    private TopologyNode source(SourceNode node) {
         if (node.topics().isEmpty()) {
             return node;
         }
@@ -134,14 +140,12 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                 node.offsetReset());
     }
 
-    @Override
-    public TopologyNode processor(ProcessorNode node) {
+    private TopologyNode processor(ProcessorNode node) {
         return new ProcessorNode(
                 node.name(), node.parents(), node.work(), storesOf.getOrDefault(node.name(), Set.of()));
     }
 
-    @Override
-    public TopologyNode sink(SinkNode node) {
+    private TopologyNode sink(SinkNode node) {
         if (!(node.target() instanceof SinkNode.FixedTopic fixed)) {
             return node;
         }

@@ -59,7 +59,14 @@ record DescribedTopology(
         List<PrintOrder.Place> places = PrintOrder.of(group);
         Map<String, DescribedNode> described = new LinkedHashMap<>();
         for (PrintOrder.Place place : places) {
-            described.put(place.name(), place.node().match(new Description(storesOf)));
+            described.put(
+                    place.name(),
+                    switch (place.node()) {
+                        case SourceNode node -> new DescribedNode.Source(node);
+                        case ProcessorNode node ->
+                            new DescribedNode.Processor(node, storesOf.getOrDefault(node.name(), Set.of()));
+                        case SinkNode node -> new DescribedNode.Sink(node);
+                    });
         }
         for (PrintOrder.Place place : places) {
             DescribedNode node = requireNonNull(described.get(place.name()));
@@ -96,23 +103,6 @@ record DescribedTopology(
         public String toString() {
             return "Sub-topology: " + id + "\n"
                     + nodes.stream().map(node -> "    " + node + "\n").collect(joining()) + "\n";
-        }
-    }
-
-    private record Description(Map<String, Set<String>> storesOf) implements TopologyNode.Cases<DescribedNode> {
-        @Override
-        public DescribedNode source(SourceNode node) {
-            return new DescribedNode.Source(node);
-        }
-
-        @Override
-        public DescribedNode processor(ProcessorNode node) {
-            return new DescribedNode.Processor(node, storesOf.getOrDefault(node.name(), Set.of()));
-        }
-
-        @Override
-        public DescribedNode sink(SinkNode node) {
-            return new DescribedNode.Sink(node);
         }
     }
 }

@@ -86,32 +86,27 @@ public record Diagram(List<Group> groups, List<Box> topics, List<Arrow> arrows) 
             Map<String, Box> stores = new HashMap<>();
             for (TopologyNode node : part.nodes()) {
                 Optional<CallSite> site = Optional.ofNullable(part.callSites().get(node.name()));
-                Box box = node.match(new TopologyNode.Cases<>() {
-                    @Override
-                    public Box source(SourceNode source) {
+                Box box = switch (node) {
+                    case SourceNode source -> {
                         Box reader = box(boxes, Kind.SOURCE, source.name(), site);
                         inputs(source).forEach(topic -> arrows.add(new Arrow(topic, reader)));
-                        return reader;
+                        yield reader;
                     }
-
-                    @Override
-                    public Box processor(ProcessorNode processor) {
+                    case ProcessorNode processor -> {
                         Box user = box(boxes, Kind.PROCESSOR, processor.name(), site);
                         processor.stores().stream()
                                 .sorted()
                                 .map(store -> stores.computeIfAbsent(
                                         store, name -> box(boxes, Kind.STORE, name, Optional.empty())))
                                 .forEach(store -> arrows.add(new Arrow(user, store)));
-                        return user;
+                        yield user;
                     }
-
-                    @Override
-                    public Box sink(SinkNode sink) {
+                    case SinkNode sink -> {
                         Box writer = box(boxes, Kind.SINK, sink.name(), site);
                         arrows.add(new Arrow(writer, output(sink)));
-                        return writer;
+                        yield writer;
                     }
-                });
+                };
                 nodes.put(node.name(), box);
             }
             for (TopologyNode node : part.nodes()) {

@@ -19,11 +19,6 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
         stores = Set.copyOf(stores);
     }
 
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.processor(this);
-    }
-
     /** Returns whether a processor or supplier is one of the DSL, and neither a user's nor a wrapper's. */
     public static boolean isOfDsl(Object code) {
         return code.getClass().getName().startsWith("io.streamwright.dsl.");

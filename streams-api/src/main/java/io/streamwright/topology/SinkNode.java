@@ -55,11 +55,6 @@ public record SinkNode(
         return new SinkNode(name, all, target, keySerializer, valueSerializer, partitioner, serdes);
     }
 
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.sink(this);
-    }
-
     /** Where a sink's records go. */
     public sealed interface Target {}
 

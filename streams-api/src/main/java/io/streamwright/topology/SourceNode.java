@@ -66,11 +66,6 @@ public record SourceNode(
         return List.of();
     }
 
-    @Override
-    public <R> R match(Cases<R> cases) {
-        return cases.source(this);
-    }
-
     /** Returns the source of an internal topic, whose records keep their timestamps. */
     public static SourceNode ofRepartitionTopic(
             String name, TopicRef topic, @Nullable Deserializer<?> keys, @Nullable Deserializer<?> values) {

@@ -74,7 +74,13 @@ public final class ProcessorGraph {
         this.faults = faults;
         this.tables = new TableWrites(task, nodes.values());
         for (TopologyNode node : subTopology.nodes()) {
-            nodes.put(node.name(), node.match(new Build(defaultExtractor)));
+            nodes.put(
+                    node.name(),
+                    switch (node) {
+                        case SourceNode source -> sourceStep(source, defaultExtractor);
+                        case ProcessorNode processor -> new ProcessorStep(processor, task, faults, nodes);
+                        case SinkNode sink -> sinkStep(sink);
+                    });
         }
         SetMultimap<String, GraphNode> children = LinkedHashMultimap.create();
         subTopology.nodes().forEach(node -> node.parents().forEach(parent -> children.put(parent, child(node.name()))));
@@ -221,110 +227,91 @@ public final class ProcessorGraph {
         }
     }
 
-    /** Creates the runtime node for each type of topology node. */
-    private final class Build implements TopologyNode.Cases<GraphNode> {
-        private final TimestampExtractor defaultExtractor;
+    private GraphNode sourceStep(SourceNode node, TimestampExtractor defaultExtractor) {
+        TimestampExtractor extractor = node.timestampExtractor() == null ? defaultExtractor : node.timestampExtractor();
+        return new SourceStep(
+                node.name(),
+                task,
+                faults,
+                input("key", node.name(), node.keyDeserializer()),
+                input("value", node.name(), node.valueDeserializer()),
+                extractor,
+                TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()),
+                task.futureTimestamps(node));
+    }
 
-        Build(TimestampExtractor defaultExtractor) {
-            this.defaultExtractor = defaultExtractor;
+    private GraphNode sinkStep(SinkNode node) {
+        // Any other topic need not exist before its first record.
+        if (node.target() instanceof SinkNode.FixedTopic fixed
+                && (isInternal(node) || task.environment().strictness() == Strictness.STRICT)) {
+            outputTopics.add(fixed.topic().resolve(task.environment().applicationId()));
         }
+        return new SinkStep(
+                node.name(),
+                task,
+                node.target(),
+                output(SerializationExceptionOrigin.KEY, node, node.keySerializer()),
+                output(SerializationExceptionOrigin.VALUE, node, node.valueSerializer()),
+                partitioner(node),
+                output,
+                faults);
+    }
 
-        @Override
-        public GraphNode source(SourceNode node) {
-            TimestampExtractor extractor =
-                    node.timestampExtractor() == null ? defaultExtractor : node.timestampExtractor();
-            return new SourceStep(
-                    node.name(),
-                    task,
-                    faults,
-                    input("key", node.name(), node.keyDeserializer()),
-                    input("value", node.name(), node.valueDeserializer()),
-                    extractor,
-                    TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()),
-                    task.futureTimestamps(node));
+    @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
+    private static @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner(SinkNode node) {
+        if (node.partitioner() == null && node.keySerializer() instanceof PartitionKeySerializer part) {
+            return new PartKeyPartitioner(part);
         }
+        return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
+    }
 
-        @Override
-        public GraphNode processor(ProcessorNode node) {
-            return new ProcessorStep(node, task, faults, nodes);
+    private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
+        if (given == null) {
+            return new InputFormat(part, defaultSide(node, part, Serde::deserializer), true);
         }
+        task.environment().supplyDefaults(given);
+        return new InputFormat(part, given, false);
+    }
 
-        @Override
-        public GraphNode sink(SinkNode node) {
-            // Any other topic need not exist before its first record.
-            if (node.target() instanceof SinkNode.FixedTopic fixed
-                    && (isInternal(node) || task.environment().strictness() == Strictness.STRICT)) {
-                outputTopics.add(fixed.topic().resolve(task.environment().applicationId()));
-            }
-            return new SinkStep(
-                    node.name(),
-                    task,
-                    node.target(),
-                    output(SerializationExceptionOrigin.KEY, node, node.keySerializer()),
-                    output(SerializationExceptionOrigin.VALUE, node, node.valueSerializer()),
-                    partitioner(node),
-                    output,
-                    faults);
-        }
-
-        @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
-        private static @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner(SinkNode node) {
-            if (node.partitioner() == null && node.keySerializer() instanceof PartitionKeySerializer part) {
-                return new PartKeyPartitioner(part);
-            }
-            return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
-        }
-
-        private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
-            if (given == null) {
-                return new InputFormat(part, defaultSide(node, part, Serde::deserializer), true);
-            }
+    @SuppressWarnings("unchecked") // as above
+    private OutputFormat output(SerializationExceptionOrigin origin, SinkNode node, @Nullable Serializer<?> given) {
+        String part = origin == SerializationExceptionOrigin.KEY ? "key" : "value";
+        if (given != null) {
             task.environment().supplyDefaults(given);
-            return new InputFormat(part, given, false);
         }
+        return new OutputFormat(
+                origin,
+                (Serializer<Object>)
+                        (given == null ? this.<Serializer<?>>defaultSide(node.name(), part, Serde::serializer) : given),
+                given == null,
+                isInternal(node)
+                        ? "where the stream is grouped, joined or repartitioned, by Grouped.with, Joined.with,"
+                                + " StreamJoined.with or Repartitioned.with"
+                        : "at the sink, by Produced.with");
+    }
 
-        @SuppressWarnings("unchecked") // as above
-        private OutputFormat output(SerializationExceptionOrigin origin, SinkNode node, @Nullable Serializer<?> given) {
-            String part = origin == SerializationExceptionOrigin.KEY ? "key" : "value";
-            if (given != null) {
-                task.environment().supplyDefaults(given);
-            }
-            return new OutputFormat(
-                    origin,
-                    (Serializer<Object>)
-                            (given == null
-                                    ? this.<Serializer<?>>defaultSide(node.name(), part, Serde::serializer)
-                                    : given),
-                    given == null,
-                    isInternal(node)
-                            ? "where the stream is grouped, joined or repartitioned, by Grouped.with, Joined.with,"
-                                    + " StreamJoined.with or Repartitioned.with"
-                            : "at the sink, by Produced.with");
-        }
+    private static boolean isInternal(SinkNode node) {
+        return node.target() instanceof SinkNode.FixedTopic fixed
+                && fixed.topic().internal();
+    }
 
-        private static boolean isInternal(SinkNode node) {
-            return node.target() instanceof SinkNode.FixedTopic fixed
-                    && fixed.topic().internal();
+    /** Returns the default serializer or deserializer. A serde may lack one that no record needs. */
+    private <T> T defaultSide(String node, String part, Function<Serde<?>, T> side) {
+        T found = side.apply(required(node, part));
+        if (found != null) {
+            return found;
         }
+        var missing =
+                new StreamsException("default." + part + ".serde has a null serializer or deserializer, which node "
+                        + node + " needs: complete the serde, or give the node another");
+        task.environment().strictness().reject(missing);
+        return side.apply(new MissingSerde(missing));
+    }
 
-        /** Returns the default serializer or deserializer. A serde may lack one that no record needs. */
-        private <T> T defaultSide(String node, String part, Function<Serde<?>, T> side) {
-            T found = side.apply(required(node, part));
-            if (found != null) {
-                return found;
-            }
-            var missing =
-                    new StreamsException("default." + part + ".serde has a null serializer or deserializer, which node "
-                            + node + " needs: complete the serde, or give the node another");
-            task.environment().strictness().reject(missing);
-            return side.apply(new MissingSerde(missing));
-        }
-
-        private Serde<?> required(String node, String part) {
-            return task.environment()
-                    .newDefault(part)
-                    .orElseThrow(() -> new StreamsException("node " + node + " has no " + part
-                            + " serde and no default." + part + ".serde is configured"));
-        }
+    private Serde<?> required(String node, String part) {
+        return task.environment()
+                .newDefault(part)
+                .orElseThrow(() -> new StreamsException(
+                        "node " + node + " has no " + part + " serde and no default." + part + ".serde is configured"));
     }
 }
