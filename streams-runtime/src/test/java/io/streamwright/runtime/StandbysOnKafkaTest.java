@@ -196,18 +196,11 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
             assertThat(threads).anyMatch(thread -> !thread.activeTasks().isEmpty());
             assertThat(threads).anyMatch(thread -> !thread.standbyTasks().isEmpty());
             for (ThreadMetadata thread : threads) {
-                if (thread.standbyTasks().isEmpty()) {
-                    assertThat(fetchedBy(app, thread.consumerClientId()))
-                            .containsExactlyInAnyOrderElementsOf(thread.activeTasks().stream()
-                                    .flatMap(task -> task.topicPartitions().stream())
-                                    .toList());
-                    assertThat(thread.restoreConsumerClientId()).isEmpty();
-                } else {
-                    assertThat(thread.consumerClientId()).isEmpty();
-                    assertThat(fetchedBy(app, thread.restoreConsumerClientId()))
-                            .isNotEmpty()
-                            .allMatch(partition -> partition.topic().endsWith("-changelog"));
-                }
+                assertThat(fetchedBy(app, thread.consumerClientId()))
+                        .containsExactlyInAnyOrderElementsOf(thread.activeTasks().stream()
+                                .flatMap(task -> task.topicPartitions().stream())
+                                .toList());
+                assertThat(thread.restoreConsumerClientId()).isEmpty();
             }
         });
     }
