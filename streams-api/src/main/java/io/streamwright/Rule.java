@@ -26,7 +26,7 @@ record Rule(String allowed, Function<Object, @Nullable String> problem) {
      * @param allowed describes the valid values, for error messages
      */
     static Rule any(String allowed) {
-        return new Rule(allowed, value -> null);
+        return new Rule(allowed, _ -> null);
     }
 
     /** Accepts whole numbers of at least {@code lowest}. The unit, which may be empty, appears in error messages. */

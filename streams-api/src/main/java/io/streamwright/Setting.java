@@ -85,7 +85,7 @@ record Setting(String name, Values values, ConfigDef.Importance importance, Stri
                 name,
                 values.type(),
                 defaultValue,
-                ConfigDef.LambdaValidator.with((key, value) -> checkParsed(value, value), values.rule()::allowed),
+                ConfigDef.LambdaValidator.with((_, value) -> checkParsed(value, value), values.rule()::allowed),
                 importance,
                 documentation);
     }

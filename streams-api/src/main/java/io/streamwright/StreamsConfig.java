@@ -1172,7 +1172,7 @@ public class StreamsConfig extends AbstractConfig {
     public Map<String, Object> getMainConsumerConfigs(String groupId, String clientId, int threadIdx) {
         Map<String, Object> settings = kafkaClients().consumer(clientId, MAIN_CONSUMER_PREFIX);
         settings.put(CommonClientConfigs.GROUP_ID_CONFIG, groupId);
-        settings.computeIfPresent(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG, (name, id) -> id + "-" + threadIdx);
+        settings.computeIfPresent(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG, (_, id) -> id + "-" + threadIdx);
         return settings;
     }
 

@@ -51,7 +51,7 @@ public class Topology {
     private final @Nullable TopologyConfig config;
 
     private TopologyGraph graph;
-    private Consumer<Consumer<TopologyGraph>> editListener = change -> {};
+    private Consumer<Consumer<TopologyGraph>> editListener = _ -> {};
 
     /** The optimizations that a {@link StreamsBuilder} has applied; null if none has built this topology. */
     private @Nullable Set<Optimization> optimizations;

@@ -41,7 +41,7 @@ public abstract class FileJob extends Job {
             int partitions = options.createTopics(log, topics);
             int lines;
             try (WatchedApp app = WatchedApp.start(topology, settings, progress, inspection)) {
-                lines = file.copyTo(log, topics.get(0), key);
+                lines = file.copyTo(log, topics.getFirst(), key);
                 app.finish("reading");
                 app.stayForInspection();
             }

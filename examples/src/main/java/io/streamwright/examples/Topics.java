@@ -22,7 +22,7 @@ public final class Topics {
     /** Returns the last value of each key, unless that is a tombstone. */
     public static <K, V> Map<K, V> lastValues(LogClient log, String topic, Serde<K> keys, Serde<V> values) {
         Map<K, V> last = new HashMap<>();
-        forEach(log, topic, keys, values, record -> last.compute(record.key(), (key, before) -> record.value()));
+        forEach(log, topic, keys, values, record -> last.compute(record.key(), (_, _) -> record.value()));
         return last;
     }
 }

@@ -249,7 +249,7 @@ final class Lowering {
 
     private void suppression(Suppression node) {
         List<StoreBuilder<?>> buffer = List.of(node.buffer().get());
-        UpstreamWindows upstream = WindowLineage.of(plan, node.parents().get(0));
+        UpstreamWindows upstream = WindowLineage.of(plan, node.parents().getFirst());
         addStored(
                 node.name(),
                 SuppressTable.by(node.rule(), upstream, roles.isAskedForOldValues(node)),
@@ -404,7 +404,7 @@ final class Lowering {
                 deserializer = new ChangeDeserializer<>(topic.name(), deserializer);
             }
             case COMBINED -> {
-                Aggregation reader = (Aggregation) plan.childrenOf(node.id()).get(0);
+                Aggregation reader = (Aggregation) plan.childrenOf(node.id()).getFirst();
                 Combining combining = reader.combining().orElseThrow();
                 var values =
                         new CombinedValues(topic.name(), reader.store().storeName(), value, combining.aggregates());

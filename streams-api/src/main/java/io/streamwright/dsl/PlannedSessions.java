@@ -56,8 +56,8 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 named,
                 materialized,
                 new SerdePair<>(grouped.serdes().key(), Serdes.Long()),
-                SessionMerge.aggregating(() -> 0L, (key, one, two) -> one + two),
-                (key, value, count) -> count == null ? 1L : count + 1);
+                SessionMerge.aggregating(() -> 0L, (_, one, two) -> one + two),
+                (_, _, count) -> count == null ? 1L : count + 1);
     }
 
     @Override

@@ -175,7 +175,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public KStream<K, V> distinct(
             Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
         DistinctSettings<K> settings = new DistinctSettings<>(materialized);
-        KeyValueMapper<K, V, K> key = (recordKey, value) -> recordKey;
+        KeyValueMapper<K, V, K> key = (recordKey, _) -> recordKey;
         return PlannedDistinct.of(this, window).by(key, named, settings, serdes.key(), Serdes.ByteArray());
     }
 

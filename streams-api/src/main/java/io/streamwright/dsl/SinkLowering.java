@@ -74,7 +74,7 @@ final class SinkLowering {
     }
 
     private PlanNode parentOf(PlanNode node) {
-        return plan.node(node.parents().get(0));
+        return plan.node(node.parents().getFirst());
     }
 
     /** The only stream operator whose parent is a table is {@code toStream}. */
@@ -173,7 +173,7 @@ final class SinkLowering {
     private void share(List<Sink> members) {
         List<String> names = members.stream().map(Sink::name).toList();
         var shared = new SinkTopic(
-                names.get(0) + "-shared", Lists.transform(members, sink -> sink.definition), refilled, names);
+                names.getFirst() + "-shared", Lists.transform(members, sink -> sink.definition), refilled, names);
         TopicRef topic = SinkDefinition.topicOf(shared.name());
         graph.addRepartitionTopic(new RepartitionTopic(
                 topic,

@@ -174,7 +174,7 @@ final class TableDescriptions {
     }
 
     private PlanNode parentOf(PlanNode node) {
-        return plan.node(node.parents().get(0));
+        return plan.node(node.parents().getFirst());
     }
 
     private Optional<TableRows> rowsOf(PlanNode table) {
@@ -201,7 +201,7 @@ final class TableDescriptions {
     private List<String> keyStoresBefore(TableNode table) {
         Set<String> stores = new LinkedHashSet<>();
         if (table instanceof TableTransform || table instanceof TableJoin || table instanceof Suppression) {
-            stores.addAll(keyStoresOf(table.parents().get(0)));
+            stores.addAll(keyStoresOf(table.parents().getFirst()));
         }
         if (table instanceof TableJoin join && join.type().keepsRight()) {
             stores.addAll(keyStoresOf(join.right()));

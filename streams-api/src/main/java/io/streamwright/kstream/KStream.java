@@ -74,7 +74,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValues(
             ValueMapper<? super V, ? extends VOut> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        ValueMapperWithKey<K, V, VOut> withKey = (key, value) -> mapper.apply(value);
+        ValueMapperWithKey<K, V, VOut> withKey = (_, value) -> mapper.apply(value);
         return mapValues(withKey, named);
     }
 
@@ -135,7 +135,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapper<? super V, ? extends Iterable<? extends VOut>> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        ValueMapperWithKey<K, V, Iterable<? extends VOut>> withKey = (key, value) -> mapper.apply(value);
+        ValueMapperWithKey<K, V, Iterable<? extends VOut>> withKey = (_, value) -> mapper.apply(value);
         return flatMapValues(withKey, named);
     }
 
@@ -263,7 +263,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesAsync(
             AsyncMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
         requireNonNull(mapper, "mapper cannot be null");
-        AsyncMapper.WithCall<K, V, VOut> withCall = (key, value, call) -> mapper.apply(key, value);
+        AsyncMapper.WithCall<K, V, VOut> withCall = (key, value, _) -> mapper.apply(key, value);
         return mapValuesAsync(
                 withCall, requireNonNull(async, "async cannot be null").withoutIdempotencyKey());
     }
@@ -281,7 +281,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValuesAsync(
             AsyncMapper<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Async<K, V> async) {
         requireNonNull(mapper, "mapper cannot be null");
-        AsyncMapper.WithCall<K, V, Iterable<? extends VOut>> withCall = (key, value, call) -> mapper.apply(key, value);
+        AsyncMapper.WithCall<K, V, Iterable<? extends VOut>> withCall = (key, value, _) -> mapper.apply(key, value);
         return flatMapValuesAsync(
                 withCall, requireNonNull(async, "async cannot be null").withoutIdempotencyKey());
     }
@@ -302,7 +302,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
     default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
             BlockingMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
         requireNonNull(mapper, "mapper cannot be null");
-        BlockingMapper.WithCall<K, V, VOut> withCall = (key, value, call) -> mapper.apply(key, value);
+        BlockingMapper.WithCall<K, V, VOut> withCall = (key, value, _) -> mapper.apply(key, value);
         return mapValuesBlocking(
                 withCall, requireNonNull(async, "async cannot be null").withoutIdempotencyKey());
     }
@@ -362,7 +362,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         requireNonNull(answers, "answers cannot be null");
         requireNonNull(within, "within cannot be null");
         requireNonNull(joined, "joined cannot be null");
-        ValueMapper<@Nullable Object, Boolean> exists = answer -> true;
+        ValueMapper<@Nullable Object, Boolean> exists = _ -> true;
         ValueJoiner<V, @Nullable Boolean, List<V>> ifAlone =
                 (value, answer) -> answer == null ? List.of(value) : List.of();
         ValueMapper<List<V>, List<V>> each = alone -> alone;
@@ -545,7 +545,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super VTable, ? extends VOut> joiner,
             Joined<K, V, VTable> joined) {
         requireNonNull(joiner, "joiner cannot be null");
-        ValueJoinerWithKey<K, V, VTable, VOut> withKey = (key, value, row) -> joiner.apply(value, row);
+        ValueJoinerWithKey<K, V, VTable, VOut> withKey = (_, value, row) -> joiner.apply(value, row);
         return join(table, withKey, joined);
     }
 
@@ -589,7 +589,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             Joined<K, V, VTable> joined) {
         requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
-        ValueJoinerWithKey<K, V, @Nullable VTable, VOut> withKey = (key, value, row) -> joiner.apply(value, row);
+        ValueJoinerWithKey<K, V, @Nullable VTable, VOut> withKey = (_, value, row) -> joiner.apply(value, row);
         return leftJoin(table, withKey, joined);
     }
 
@@ -630,7 +630,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
         requireNonNull(joiner, "joiner cannot be null");
-        ValueJoinerWithKey<K, V, VRight, VOut> withKey = (key, left, right) -> joiner.apply(left, right);
+        ValueJoinerWithKey<K, V, VRight, VOut> withKey = (_, left, right) -> joiner.apply(left, right);
         return join(otherStream, withKey, windows, streamJoined);
     }
 
@@ -677,7 +677,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             StreamJoined<K, V, VRight> streamJoined) {
         requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
-        ValueJoinerWithKey<K, V, @Nullable VRight, VOut> withKey = (key, left, right) -> joiner.apply(left, right);
+        ValueJoinerWithKey<K, V, @Nullable VRight, VOut> withKey = (_, left, right) -> joiner.apply(left, right);
         return leftJoin(otherStream, withKey, windows, streamJoined);
     }
 
@@ -730,7 +730,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithKey<K, @Nullable V, @Nullable VRight, VOut> withKey =
-                (key, left, right) -> joiner.apply(left, right);
+                (_, left, right) -> joiner.apply(left, right);
         return outerJoin(otherStream, withKey, windows, streamJoined);
     }
 
@@ -784,7 +784,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                     Named named) {
         requireNonNull(joiner, "joiner cannot be null");
         ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys =
-                (key, tableKey, value, row) -> joiner.apply(value, row);
+                (_, _, value, row) -> joiner.apply(value, row);
         return join(globalTable, keySelector, withKeys, named);
     }
 
@@ -816,7 +816,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
                     Named named) {
         requireNonNull(joiner, "joiner cannot be null");
         ValueJoinerWithStreamAndMappedKey<K, GlobalKey, V, GlobalValue, VOut> withKeys =
-                (key, tableKey, value, row) -> joiner.apply(key, value, row);
+                (key, _, value, row) -> joiner.apply(key, value, row);
         return join(globalTable, keySelector, withKeys, named);
     }
 
@@ -872,7 +872,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // false positive: "? super @Nullable T" accepts null
         ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys =
-                (key, tableKey, value, row) -> joiner.apply(value, row);
+                (_, _, value, row) -> joiner.apply(value, row);
         return leftJoin(globalTable, keySelector, withKeys, named);
     }
 
@@ -905,7 +905,7 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
         requireNonNull(joiner, "joiner cannot be null");
         @SuppressWarnings("NullAway") // as above
         ValueJoinerWithStreamAndMappedKey<K, @Nullable GlobalKey, V, @Nullable GlobalValue, VOut> withKeys =
-                (key, tableKey, value, row) -> joiner.apply(key, value, row);
+                (key, _, value, row) -> joiner.apply(key, value, row);
         return leftJoin(globalTable, keySelector, withKeys, named);
     }
 

@@ -80,7 +80,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     default <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapper<? super V, ? extends VR> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        ValueMapperWithKey<K, V, VR> withKey = (key, value) -> mapper.apply(value);
+        ValueMapperWithKey<K, V, VR> withKey = (_, value) -> mapper.apply(value);
         return mapValues(withKey, named);
     }
 
@@ -107,7 +107,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
         requireNonNull(mapper, "mapper cannot be null");
-        ValueMapperWithKey<K, V, VR> withKey = (key, value) -> mapper.apply(value);
+        ValueMapperWithKey<K, V, VR> withKey = (_, value) -> mapper.apply(value);
         return mapValues(withKey, named, materialized);
     }
 
@@ -337,7 +337,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 TableJoined.with(null, null),
                 Materialized.with(null, null));
@@ -352,7 +352,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 tableJoined,
                 Materialized.with(null, null));
@@ -367,7 +367,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return join(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 TableJoined.with(null, null),
                 materialized);
@@ -381,7 +381,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
             TableJoined<K, KO> tableJoined,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
-        return join(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
+        return join(other, (_, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 
     /** Inner-joins with another table on a foreign key extracted from each row's key and value. */
@@ -442,7 +442,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 TableJoined.with(null, null),
                 Materialized.with(null, null));
@@ -458,7 +458,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 tableJoined,
                 Materialized.with(null, null));
@@ -474,7 +474,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         return leftJoin(
                 other,
-                (key, value) -> foreignKeyExtractor.apply(value),
+                (_, value) -> foreignKeyExtractor.apply(value),
                 joiner,
                 TableJoined.with(null, null),
                 materialized);
@@ -489,7 +489,7 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
-        return leftJoin(other, (key, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
+        return leftJoin(other, (_, value) -> foreignKeyExtractor.apply(value), joiner, tableJoined, materialized);
     }
 
     /** Left-joins with another table on a foreign key extracted from each row's key and value. */

@@ -66,7 +66,7 @@ public final class ActivePlacement {
         while (true) {
             List<ProcessId> idlest = idlest();
             List<ProcessId> busiest = busiest(allowed);
-            if (busiest.isEmpty() || loads.compare(busiest.get(0), 0, idlest.get(0), 1) <= 0) {
+            if (busiest.isEmpty() || loads.compare(busiest.getFirst(), 0, idlest.getFirst(), 1) <= 0) {
                 return;
             }
             Move move = busiest.stream()

@@ -157,7 +157,7 @@ public final class RackPlacement {
         for (ProcessId process : new TreeSet<>(processes.keySet())) {
             for (AssignedTask task : assignmentOf(process).tasks().values()) {
                 if (task.type() == type && tasks.contains(task.id())) {
-                    homes.computeIfAbsent(task.id(), any -> new TreeSet<>()).add(process);
+                    homes.computeIfAbsent(task.id(), _ -> new TreeSet<>()).add(process);
                 }
             }
         }

@@ -101,7 +101,7 @@ final class ReplicaFlow {
         Map<TaskId, Set<ProcessId>> solution = new TreeMap<>();
         edges.forEach((task, row) -> row.forEach((process, edge) -> {
             if (edge.flow() == 1) {
-                solution.computeIfAbsent(task, any -> new TreeSet<>()).add(process);
+                solution.computeIfAbsent(task, _ -> new TreeSet<>()).add(process);
             }
         }));
         return solution;

@@ -43,7 +43,7 @@ public final class StandbyPlacement {
      * @param assignments modified in place; missing processes are added
      */
     public StandbyPlacement(ApplicationState application, Map<ProcessId, KafkaStreamsAssignment> assignments) {
-        this(application, assignments, loadsOf(application, assignments), (task, process) -> 0);
+        this(application, assignments, loadsOf(application, assignments), (_, _) -> 0);
     }
 
     /**
@@ -99,7 +99,7 @@ public final class StandbyPlacement {
         }
         List<TaskId> lacking = new ArrayList<>();
         open.forEach((task, count) -> {
-            int left = place(task, count, process -> true, process -> {});
+            int left = place(task, count, _ -> true, _ -> {});
             if (!tags.isEmpty()) {
                 keepNearest(task, tags);
             }

@@ -39,7 +39,7 @@ final class TagSpread {
                 if (different(processes.values(), tag) <= usedProcesses) {
                     usedValues.remove(tag);
                 } else {
-                    usedValues.computeIfAbsent(tag, any -> new HashSet<>()).add(value);
+                    usedValues.computeIfAbsent(tag, _ -> new HashSet<>()).add(value);
                 }
             }
         });

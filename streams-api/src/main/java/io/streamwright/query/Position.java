@@ -38,7 +38,7 @@ public class Position {
 
     /** Advances a partition to the given offset, unless it is already further ahead. Returns this position. */
     public Position withComponent(String topic, int partition, long offset) {
-        offsets.computeIfAbsent(topic, any -> new ConcurrentHashMap<>()).merge(partition, offset, Math::max);
+        offsets.computeIfAbsent(topic, _ -> new ConcurrentHashMap<>()).merge(partition, offset, Math::max);
         return this;
     }
 

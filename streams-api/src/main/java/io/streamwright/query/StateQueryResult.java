@@ -48,7 +48,7 @@ public class StateQueryResult<R> {
         if (given.size() > 1) {
             throw new IllegalArgumentException("more than one partition has a result: " + partitionResults);
         }
-        return given.isEmpty() ? null : given.get(0);
+        return given.isEmpty() ? null : given.getFirst();
     }
 
     /** Returns the result of a global store, or null if the store is not global. */

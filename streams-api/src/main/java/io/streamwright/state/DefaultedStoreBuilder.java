@@ -44,7 +44,7 @@ public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateS
             @Nullable DslStoreSuppliers given, Function<DslStoreSuppliers, StoreBuilder<?>> maker) {
         return given != null
                 ? maker.apply(given)
-                : new DefaultedStoreBuilder(null, DslStoreFormat.PLAIN, false, (kind, format) -> maker.apply(kind));
+                : new DefaultedStoreBuilder(null, DslStoreFormat.PLAIN, false, (kind, _) -> maker.apply(kind));
     }
 
     /**

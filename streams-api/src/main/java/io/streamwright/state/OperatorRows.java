@@ -39,7 +39,7 @@ public interface OperatorRows {
 
         /** Declares the rows of a store. */
         public Holding(Kind kind, @Nullable Serde<?> keys, @Nullable Serde<?> values, @Nullable Serde<?> rightValues) {
-            this(kind, keys, values, rightValues, (key, value) -> Optional.empty());
+            this(kind, keys, values, rightValues, (_, _) -> Optional.empty());
         }
 
         @Override

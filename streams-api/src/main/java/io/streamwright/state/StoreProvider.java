@@ -66,6 +66,6 @@ public interface StoreProvider {
                         StoreProvider.class,
                         ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader()),
                         "io.streamwright.store.StandaloneStores")
-                .get(0);
+                .getFirst();
     }
 }

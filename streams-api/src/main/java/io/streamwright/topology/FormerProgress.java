@@ -19,7 +19,7 @@ public record FormerProgress<K>(long highest, ToLongFunction<K> ofKey) {
     public static final String ROWS_DONE = "rows-done";
 
     public static <K> FormerProgress<K> none() {
-        return new FormerProgress<>(Long.MIN_VALUE, key -> Long.MIN_VALUE);
+        return new FormerProgress<>(Long.MIN_VALUE, _ -> Long.MIN_VALUE);
     }
 
     /** Returns the progress for a key, given that of its present task. */

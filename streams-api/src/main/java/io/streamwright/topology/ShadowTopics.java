@@ -22,7 +22,7 @@ public record ShadowTopics(String id) {
     /** Returns empty unless the settings are those of a shadow. */
     public static Optional<ShadowTopics> of(StreamsConfig config) {
         return Optional.ofNullable(config.getString(StreamsConfig.SHADOW_OF_CONFIG))
-                .map(original -> new ShadowTopics(config.applicationId()));
+                .map(_ -> new ShadowTopics(config.applicationId()));
     }
 
     /** Returns the topic that an application writes for one of its outputs. */

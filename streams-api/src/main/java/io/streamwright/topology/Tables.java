@@ -51,7 +51,7 @@ public final class Tables {
 
     /** Returns the tables from which one derives. A stream in between ends the search. */
     public List<TableOperator> before(TableOperator table) {
-        return reached(table, this::parentsOf, any -> true);
+        return reached(table, this::parentsOf, _ -> true);
     }
 
     /** Returns the tables whose updates reach one through certain others alone. */
@@ -61,7 +61,7 @@ public final class Tables {
 
     /** Returns the operators that derive from a table. */
     public List<TableOperator> behind(TableOperator table) {
-        return behind(table, any -> true);
+        return behind(table, _ -> true);
     }
 
     /** Returns the operators that a table's updates reach through certain others alone. */

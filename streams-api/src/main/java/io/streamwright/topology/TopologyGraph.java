@@ -195,7 +195,7 @@ public final class TopologyGraph {
             throw new TopologyException("node " + processor + " cannot forward to " + sink
                     + ": expected an existing processor and an existing sink");
         }
-        unshownParents.computeIfAbsent(sink, name -> new LinkedHashSet<>()).add(processor);
+        unshownParents.computeIfAbsent(sink, _ -> new LinkedHashSet<>()).add(processor);
     }
 
     /**
@@ -273,7 +273,7 @@ public final class TopologyGraph {
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
         keep(builder, source, processor, supplier);
         readOnlyKeepers.put(builder.name(), processor);
-        changelogSources.put(builder.name(), source.topics().get(0).name());
+        changelogSources.put(builder.name(), source.topics().getFirst().name());
     }
 
     private void keep(
@@ -311,7 +311,7 @@ public final class TopologyGraph {
 
     private String sourceOf(String keeper) {
         TopologyNode node = requireNonNull(nodes.get(keeper), "processor of a global store cannot be null");
-        return node.parents().get(0);
+        return node.parents().getFirst();
     }
 
     private void addProcessor(
@@ -424,7 +424,7 @@ public final class TopologyGraph {
             checkNotGlobal(store, processor);
             checkUser(processor, store);
         }
-        storesOf.computeIfAbsent(processor, name -> new HashSet<>()).addAll(storeNames);
+        storesOf.computeIfAbsent(processor, _ -> new HashSet<>()).addAll(storeNames);
     }
 
     private void checkUser(String processor, String store) {
@@ -549,7 +549,7 @@ public final class TopologyGraph {
     private List<List<TopologyNode>> groups(Collection<TopologyNode> shown) {
         return NodeGroups.split(shown, storesOf).stream()
                 .sorted(Comparator.comparing(
-                        group -> numberedLast.contains(group.get(0).name())))
+                        group -> numberedLast.contains(group.getFirst().name())))
                 .toList();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class ValueStep<K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
         implements Processor<K, V, K, VOut>, FixedKeyProcessor<K, V, VOut>, Undoable {
     /** Forwards a record. Pass a copy of the input, since the children may change its headers. */
-    protected Consumer<Record<K, VOut>> children = record -> {
+    protected Consumer<Record<K, VOut>> children = _ -> {
         throw new IllegalStateException("the processor is not initialized");
     };
 

@@ -85,7 +85,7 @@ public final class AssignorPlacement implements TaskPlacement {
         }
         try {
             return config.getConfiguredInstances(List.of(name), TaskAssignor.class, Map.of())
-                    .get(0);
+                    .getFirst();
         } catch (KafkaException | ClassCastException e) {
             ConfigException refused = new ConfigException(
                     StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG,

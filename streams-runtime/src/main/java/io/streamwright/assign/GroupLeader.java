@@ -186,7 +186,7 @@ public record GroupLeader(
         Map<String, Set<TaskId>> byHost = new LinkedHashMap<>();
         members.forEach((member, state) -> {
             if (!host.apply(state.instance()).isEmpty()) {
-                byHost.computeIfAbsent(host.apply(state.instance()), any -> new HashSet<>())
+                byHost.computeIfAbsent(host.apply(state.instance()), _ -> new HashSet<>())
                         .addAll(tasks.getOrDefault(member, Set.of()));
             }
         });

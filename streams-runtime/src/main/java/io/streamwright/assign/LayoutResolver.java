@@ -176,7 +176,7 @@ public final class LayoutResolver {
         StoreNode node = requireNonNull(blueprint.stores().get(store));
         node.changelog()
                 .filter(TopicRef::internal)
-                .filter(ref -> node.sourceAsChangelog().isEmpty())
+                .filter(_ -> node.sourceAsChangelog().isEmpty())
                 .ifPresent(ref -> {
                     String name = ref.resolve(applicationId);
                     internal.put(name, new TopicSpec(name, partitions, settings.changelog(node.builder())));
@@ -189,7 +189,7 @@ public final class LayoutResolver {
                 throw new MisconfiguredInternalTopicException(
                         "internal topic " + wanted.name() + " exists with " + existing
                                 + " partitions, but the topology needs " + wanted.partitions()
-                                + " for its inputs " + layout.inputPartitions(any -> true) + ". "
+                                + " for its inputs " + layout.inputPartitions(_ -> true) + ". "
                                 + remedy(wanted.name(), existing)
                                 + ". Only if the topic was already orphaned at a rescale, delete it or choose another name");
             }

@@ -46,8 +46,8 @@ final class PartitionCounts {
     void resolve() {
         blueprint
                 .repartitionTopics()
-                .forEach((name, topic) ->
-                        topic.partitions().ifPresent(count -> sizedBy.put(topic.topic(), Set.of(topic.topic()))));
+                .forEach((_, topic) ->
+                        topic.partitions().ifPresent(_ -> sizedBy.put(topic.topic(), Set.of(topic.topic()))));
         Set<TopicRef> all = blueprint.repartitionTopics().values().stream()
                 .map(RepartitionTopic::topic)
                 .collect(Collectors.toSet());

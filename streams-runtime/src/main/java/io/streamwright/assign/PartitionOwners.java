@@ -44,7 +44,7 @@ public final class PartitionOwners {
         Map<String, Set<TopicPartition>> partitions = new HashMap<>();
         owners.forEach((task, member) -> {
             if (accepting.contains(member)) {
-                partitions.computeIfAbsent(member, any -> new HashSet<>()).addAll(inputs.apply(task));
+                partitions.computeIfAbsent(member, _ -> new HashSet<>()).addAll(inputs.apply(task));
             }
         });
         return partitions;

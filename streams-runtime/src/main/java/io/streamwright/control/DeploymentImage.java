@@ -176,7 +176,7 @@ public final class DeploymentImage {
 
     /** Returns the stage of a savepoint, if it was set or renewed since an earlier image. */
     public Optional<Requests.Stage> stageSince(DeploymentImage earlier) {
-        return pause().filter(any -> isRequestedSince(Keys.PAUSE, earlier))
+        return pause().filter(_ -> isRequestedSince(Keys.PAUSE, earlier))
                 .map(pause -> Requests.Stage.valueOf(pause.stage()));
     }
 

@@ -91,7 +91,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
 
     /** Ends the last transaction of an instance, and waits until readers see its outcome. */
     public void fence() {
-        var _ = afterFencing(Set.of(), writer -> true);
+        var _ = afterFencing(Set.of(), _ -> true);
     }
 
     /**
@@ -104,7 +104,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     }
 
     private void commit(Supplier<List<Entry>> decision) {
-        var _ = afterFencing(Set.of(), writer -> commit(writer, decision.get(), any -> {}));
+        var _ = afterFencing(Set.of(), writer -> commit(writer, decision.get(), _ -> {}));
     }
 
     private CommitResult commit(

@@ -177,7 +177,7 @@ public final class EditMarks {
         }
 
         private void add(String place, String mark) {
-            Map<String, Long> marks = byPlace.computeIfAbsent(place, any -> new LinkedHashMap<>());
+            Map<String, Long> marks = byPlace.computeIfAbsent(place, _ -> new LinkedHashMap<>());
             marks.remove(mark);
             marks.put(mark, edit);
             if (marks.size() > (place.equals(EVERYWHERE) ? MAX_ERASURE_MARKS : MAX_MARKS)) {

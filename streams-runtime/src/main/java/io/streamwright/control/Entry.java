@@ -80,7 +80,7 @@ public sealed interface Entry {
     private static Entry request(String key, String value) {
         List<Fields> lines =
                 Splitter.on('\n').splitToStream(value).map(Fields::of).toList();
-        Fields first = lines.get(0);
+        Fields first = lines.getFirst();
         return switch (key) {
             case Keys.WITNESS -> new Witness();
             case Keys.PAUSE -> new Pause(first.text(0), first.number(1));
@@ -198,7 +198,7 @@ public sealed interface Entry {
 
         private static Corrections parse(String content) {
             List<Fields> lines = List.copyOf(Fields.named(content, LINE).values());
-            Fields first = lines.get(0);
+            Fields first = lines.getFirst();
             return new Corrections(
                     first.number(0),
                     lines.stream().skip(1).map(Correction::parse).toList(),
@@ -401,7 +401,7 @@ public sealed interface Entry {
         }
 
         private static Drain decode(List<Fields> lines) {
-            Fields first = lines.get(0);
+            Fields first = lines.getFirst();
             Map<TopicPartition, Long> ends = new HashMap<>();
             first.groupsFrom(3, 3).forEach(end -> ends.put(end.partition(0), end.number(2)));
             return new Drain(

@@ -62,7 +62,7 @@ public final class Events {
      * @throws IllegalArgumentException if one is unknown or damaged
      */
     public Events requireReadable() {
-        refuseUnreadable(kind -> true);
+        refuseUnreadable(_ -> true);
         return this;
     }
 

@@ -69,7 +69,7 @@ public record RecordedTopics(
                 layout.internalTopics().stream().collect(Collectors.toMap(TopicSpec::name, TopicSpec::config));
         boolean choosesTopics =
                 topology.sinks().stream().anyMatch(sink -> sink.topic().isEmpty());
-        Set<String> inputs = Sets.difference(layout.inputPartitions(any -> true).keySet(), internal.keySet());
+        Set<String> inputs = Sets.difference(layout.inputPartitions(_ -> true).keySet(), internal.keySet());
         return new RecordedTopics(
                 internal,
                 inputs,
@@ -115,7 +115,7 @@ public record RecordedTopics(
             }
         }
         return new RecordedTopics(
-                Maps.toMap(internal, any -> Map.of()),
+                Maps.toMap(internal, _ -> Map.of()),
                 inputs,
                 Sets.difference(outputs, internal),
                 Set.of(),

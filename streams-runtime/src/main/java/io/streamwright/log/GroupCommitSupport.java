@@ -155,7 +155,7 @@ public interface GroupCommitSupport {
          */
         default CompletableFuture<CommitResult> commitIf(BooleanSupplier mayCommit, Executor owner) {
             return flush().thenComposeAsync(
-                            flushed -> mayCommit.getAsBoolean()
+                            _ -> mayCommit.getAsBoolean()
                                     ? commit()
                                     : CompletableFuture.failedFuture(
                                             new TransactionAbortableException("the commit was withdrawn")),

@@ -34,7 +34,7 @@ public final class OutputPartitioner implements AutoCloseable {
     /** The result for a record that may go to any partition. No valid partition is negative. */
     public static final int ANY = Integer.MIN_VALUE;
 
-    public static final OutputPartitioner DEFAULT = new OutputPartitioner(() -> null, topic -> false);
+    public static final OutputPartitioner DEFAULT = new OutputPartitioner(() -> null, _ -> false);
 
     private final Supplier<@Nullable Partitioner> newCustom;
     private final @Nullable Partitioner custom;
@@ -92,7 +92,7 @@ public final class OutputPartitioner implements AutoCloseable {
     public synchronized OutputPartitioner ofWorker() {
         return custom == null
                 ? this
-                : ofWorkers.computeIfAbsent(Owner.caller(), any -> new OutputPartitioner(newCustom, ignoresKeys));
+                : ofWorkers.computeIfAbsent(Owner.caller(), _ -> new OutputPartitioner(newCustom, ignoresKeys));
     }
 
     /** Returns the rule for one topic. */
@@ -102,7 +102,7 @@ public final class OutputPartitioner implements AutoCloseable {
             return (key, value, count) -> ask(own, topic, key, value, count);
         }
         boolean spreads = ignoresKeys.test(topic);
-        return (key, value, count) -> key == null || spreads ? ANY : KeyPartitioner.partition(key, count);
+        return (key, _, count) -> key == null || spreads ? ANY : KeyPartitioner.partition(key, count);
     }
 
     /** As in Kafka Streams, whose producer gets serialized records, the key and value objects are the bytes. */

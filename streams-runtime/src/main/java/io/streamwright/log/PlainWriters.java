@@ -48,7 +48,7 @@ final class PlainWriters implements GroupCommitSupport {
 
     @Override
     public RecordCheck recordCheck(TopicPartition partition) {
-        return (timestamp, key, value, headers) -> {
+        return (_, key, value, _) -> {
             RuntimeException rejection =
                     rejections.size() == 0 ? null : rejections.getIfPresent(fingerprint(partition, key, value));
             if (rejection != null) {

@@ -212,7 +212,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
 
     private void putBack(FetchedRecords fetched) {
         if (!fetched.records().isEmpty()) {
-            reader.seek(fetched.partition(), fetched.records().get(0).offset());
+            reader.seek(fetched.partition(), fetched.records().getFirst().offset());
         }
     }
 

@@ -51,9 +51,9 @@ record MendRun(ApplicationLog application, String output, MendSteps steps, Consu
 
     /** Reads on before the hold too, to keep that short. */
     private int delete(List<Surplus> batch, SurplusKeys keys) {
-        keys.catchUp(any -> {});
+        keys.catchUp(_ -> {});
         int deleted = steps.deleteInHold(() -> {
-            keys.catchUp(any -> {});
+            keys.catchUp(_ -> {});
             return batch.stream().filter(keys::isStillSurplus).toList();
         });
         batch.forEach(keys::settle);

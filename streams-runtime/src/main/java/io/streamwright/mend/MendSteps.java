@@ -170,7 +170,7 @@ final class MendSteps implements AutoCloseable {
         if (!isOwn(session.image().deployment()) || session.image().drain().isPresent()) {
             return Optional.empty();
         }
-        session.commit(recorded -> recorded.withMend(next(recorded, Stage.HOLD)), any -> {});
+        session.commit(recorded -> recorded.withMend(next(recorded, Stage.HOLD)), _ -> {});
         Optional<List<Surplus>> surplus = awaitHold() ? Optional.of(keys.get()) : Optional.empty();
         long nowMs = time.clock().nowMs();
         session.commit(recorded -> recorded.withMend(next(recorded, Stage.IDLE)), open -> {

@@ -74,7 +74,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
     /** Returns the meter of a worker, which keeps its totals when the test driver restarts that worker. */
     public WorkerMeter worker(String thread, UUID process) {
         return workers.computeIfAbsent(
-                thread, any -> new WorkerMeter(threadGroup("stream-thread-metrics", thread), process.toString()));
+                thread, _ -> new WorkerMeter(threadGroup("stream-thread-metrics", thread), process.toString()));
     }
 
     /** Removes the metrics of a worker that was removed from a running application. */

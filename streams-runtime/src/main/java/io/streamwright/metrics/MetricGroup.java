@@ -78,13 +78,13 @@ public final class MetricGroup implements AutoCloseable {
 
     /** Adds a metric of any type, or replaces the one with that name. */
     public <T> void gauge(String name, String description, Supplier<T> value) {
-        Gauge<T> gauge = (config, nowMs) -> value.get();
+        Gauge<T> gauge = (_, _) -> value.get();
         add(name, description, gauge);
     }
 
     /** Adds a metric of type {@code Double}. */
     public void value(String name, String description, DoubleSupplier value) {
-        Measurable measurable = (config, nowMs) -> value.getAsDouble();
+        Measurable measurable = (_, _) -> value.getAsDouble();
         add(name, description, measurable);
     }
 
@@ -159,7 +159,7 @@ public final class MetricGroup implements AutoCloseable {
 
     /** Runs an action about once a second on the owner's thread, between two records. */
     public void everySecond(Runnable action) {
-        onTick.add(nowMs -> action.run());
+        onTick.add(_ -> action.run());
     }
 
     /** Runs the periodic work of this group and its children if it is due. */

@@ -31,7 +31,7 @@ public final class Samples {
     synchronized Measurable feed(MeasurableStat stat, MetricConfig windows) {
         config = windows;
         stats.add(stat);
-        return (any, nowMs) -> {
+        return (_, nowMs) -> {
             synchronized (this) {
                 return stat.measure(windows, nowMs);
             }

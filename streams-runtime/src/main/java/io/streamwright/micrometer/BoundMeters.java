@@ -59,7 +59,7 @@ final class BoundMeters {
         Map<String, Set<Set<String>>> keysByName = new HashMap<>();
         metrics.keySet()
                 .forEach(name -> keysByName
-                        .computeIfAbsent(meterName(name), any -> new HashSet<>())
+                        .computeIfAbsent(meterName(name), _ -> new HashSet<>())
                         .add(name.tags().keySet()));
         Map<Id, Metric> byMeter = new HashMap<>();
         metrics.forEach((name, metric) -> {

@@ -183,7 +183,7 @@ public final class DeadLetterQueue {
                     /* isExact= */ false);
             Set<String> doubts = new TreeSet<>();
             scan.forEach((deadLetter, input) -> {
-                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers(), scan.topic()))
+                input.flatMap(_ -> scan.history().doubtAbout(deadLetter.headers(), scan.topic()))
                         .ifPresent(doubts::add);
                 visitor.accept(deadLetter);
             });

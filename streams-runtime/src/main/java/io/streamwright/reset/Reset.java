@@ -100,7 +100,7 @@ final class Reset {
                 application.partitionsOf(Sets.difference(
                         inventory.inputs(),
                         Sets.union(Inventory.topicsOf(inventory.offsets().keySet()), options.intermediateTopics()))),
-                any -> 0L));
+                _ -> 0L));
         starts.putAll(offsets);
         notes.addAll(inputs.checkGrown(starts));
         notes.addAll(inputs.checkWhole(Maps.transformValues(

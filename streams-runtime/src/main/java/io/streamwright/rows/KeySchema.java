@@ -30,7 +30,7 @@ public record KeySchema(String name, Set<String> fields) {
         int length = RegistryPrefix.lengthIn(bytes);
         return length == 0 || bytes[1] != 0
                 ? Optional.empty()
-                : of(key).filter(any -> !beginsWithin(length, bytes, asAvro(key)));
+                : of(key).filter(_ -> !beginsWithin(length, bytes, asAvro(key)));
     }
 
     private static boolean beginsWithin(int prefixLength, byte[] bytes, byte[] end) {

@@ -62,7 +62,7 @@ final class GlobalLoop implements AutoCloseable {
      */
     GlobalLoop(Map<TopicPartition, String> inputs, GlobalTask task, LogClient log, AppServices services) {
         inputs.forEach((partition, store) ->
-                unopened.computeIfAbsent(store, any -> new ArrayList<>()).add(partition));
+                unopened.computeIfAbsent(store, _ -> new ArrayList<>()).add(partition));
         List<String> topics = inputs.keySet().stream()
                 .map(TopicPartition::topic)
                 .distinct()
@@ -78,7 +78,7 @@ final class GlobalLoop implements AutoCloseable {
         Uuid substituteId = SubstituteId.TEMPORARY.draw();
         this.follower = new ChangelogFollower(
                 log,
-                new PartitionLookups(log, topic -> substituteId),
+                new PartitionLookups(log, _ -> substituteId),
                 services.settings().applicationId(),
                 FollowerRole.GLOBAL,
                 tracker,

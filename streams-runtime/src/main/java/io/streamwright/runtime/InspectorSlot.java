@@ -73,7 +73,7 @@ final class InspectorSlot {
             return registered
                     .findFirst()
                     .orElseGet(() -> ClassLoading.providers(Inspector.Provider.class, registered, BUILT_IN)
-                            .get(0));
+                            .getFirst());
         } catch (IllegalStateException notFound) {
             var missing = new ConfigException(setting + " needs the inspector, which is not on the class path."
                     + " Add the dependency io.streamwright:" + Dialect.CURRENT.inspectorArtifact()

@@ -231,7 +231,7 @@ final class LocalMember implements RebalanceParticipant.Member {
      * Returns the task assignor's description of every task of the application, without the racks of its partitions.
      */
     Map<TaskId, TaskInfo> tasks() {
-        return tasks(partition -> Optional.empty());
+        return tasks(_ -> Optional.empty());
     }
 
     private Map<TaskId, TaskInfo> tasks(Function<TopicPartition, Optional<Set<String>>> racks) {

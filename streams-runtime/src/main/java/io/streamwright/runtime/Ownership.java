@@ -78,7 +78,7 @@ final class Ownership {
             return false;
         }
         if (request == null && (closing || nowMs >= notBeforeMs)) {
-            request = ask(waiting.get(0).generation());
+            request = ask(waiting.getFirst().generation());
             covered = waiting.size();
         }
         if (request == null || !request.isDone()) {
@@ -106,7 +106,7 @@ final class Ownership {
     private CompletableFuture<@Nullable Throwable> ask(int generation) {
         CompletableFuture<@Nullable Throwable> response = CompletableFuture.completedFuture(generation)
                 .thenAcceptAsync(membership::confirm, calls)
-                .handle((confirmed, wrapped) -> wrapped == null ? null : wrapped.getCause());
+                .handle((_, wrapped) -> wrapped == null ? null : wrapped.getCause());
         if (!response.isDone()) {
             var _ = response.thenRun(wake);
         }

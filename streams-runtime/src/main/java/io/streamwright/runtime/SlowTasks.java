@@ -30,7 +30,7 @@ final class SlowTasks {
     }
 
     void hangs(TaskId task) {
-        hangs.compute(task, (any, last) -> new Hang(clock.monotonicMs(), last != null && last.hasReturned()));
+        hangs.compute(task, (_, last) -> new Hang(clock.monotonicMs(), last != null && last.hasReturned()));
     }
 
     void assigned(TaskId task) {

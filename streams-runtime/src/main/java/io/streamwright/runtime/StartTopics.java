@@ -67,7 +67,7 @@ final class StartTopics {
         this.applicationId = services.settings().applicationId();
         this.steps = new StartSteps(services);
         this.shadow =
-                ShadowTopics.of(config).map(any -> new ShadowStart(services.topology(), config, log.forBookkeeping()));
+                ShadowTopics.of(config).map(_ -> new ShadowStart(services.topology(), config, log.forBookkeeping()));
         this.setup = new TopicSetup(
                 log,
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG)

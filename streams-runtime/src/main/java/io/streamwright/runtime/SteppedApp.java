@@ -147,7 +147,7 @@ public final class SteppedApp {
     /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
     public void startAsInProduction() {
         TimeSettings time = settings.task().time();
-        start(reorders -> time.forDriver(true, time.idleMs(), false));
+        start(_ -> time.forDriver(true, time.idleMs(), false));
     }
 
     private void start(Function<Boolean, TimeSettings> timeIfReordered) {

@@ -61,7 +61,7 @@ final class TaskDefinitions {
     private final SerdeFactory newValueSerde;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of(), new Fills(services.topology()), task -> {}, Set.of(), Set.of(), gap -> {});
+        this(services, log, Map.of(), new Fills(services.topology()), _ -> {}, Set.of(), Set.of(), _ -> {});
     }
 
     TaskDefinitions(

@@ -157,7 +157,7 @@ final class Worker {
      */
     void revoke(TaskId task, Consumer<TaskSpec> next) {
         mailbox.post(() -> {
-            leaving.computeIfAbsent(task, any -> new ArrayDeque<>()).add(next);
+            leaving.computeIfAbsent(task, _ -> new ArrayDeque<>()).add(next);
             ifOpen(task, Task::requestClose);
         });
     }
@@ -448,7 +448,7 @@ final class Worker {
         if (next == null || spec == null) {
             throw new IllegalStateException("worker " + name + " has no task " + id + " to release");
         }
-        leaving.computeIfPresent(id, (any, rest) -> rest.isEmpty() ? null : rest);
+        leaving.computeIfPresent(id, (_, rest) -> rest.isEmpty() ? null : rest);
         next.accept(spec);
     }
 

@@ -154,7 +154,7 @@ final class WorkerPool implements TaskHolder {
     synchronized void resize(int count) {
         targetWorkers = count;
         if (count == 0 && !workers.isEmpty()) {
-            retire(workers.get(0));
+            retire(workers.getFirst());
         }
     }
 
@@ -285,7 +285,7 @@ final class WorkerPool implements TaskHolder {
         joinExtra().ifPresent(successor -> {
             admit(successor);
             exclude(hung);
-            Map<TaskId, Worker> moves = new TreeMap<>(Maps.toMap(tasksOf(hung, Map.of()), task -> successor));
+            Map<TaskId, Worker> moves = new TreeMap<>(Maps.toMap(tasksOf(hung, Map.of()), _ -> successor));
             moves.remove(occupant);
             move(moves);
             supervisor.done(hung.name());
@@ -522,7 +522,7 @@ final class WorkerPool implements TaskHolder {
             if (load(busiest, moves) - load(added, moves) <= 1) {
                 return moves;
             }
-            moves.put(tasksOf(busiest, moves).get(0), added);
+            moves.put(tasksOf(busiest, moves).getFirst(), added);
         }
     }
 
@@ -661,7 +661,7 @@ final class WorkerPool implements TaskHolder {
      */
     record Removal(String name, Predicate<Duration> endsWithin) {
         static Removal ofUnstarted(String name) {
-            return new Removal(name, timeout -> true);
+            return new Removal(name, _ -> true);
         }
     }
 }

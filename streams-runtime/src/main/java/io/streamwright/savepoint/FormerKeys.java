@@ -26,7 +26,7 @@ final class FormerKeys {
     /** Notes the keys of a store that is about to get others. */
     void add(StoreImage image) {
         Set<Long> keys = new HashSet<>();
-        image.forEachRow((row, partition) -> {
+        image.forEachRow((row, _) -> {
             byte[] key = image.recordKeyOf(row);
             if (key != null && keys.size() < MAX_KEYS) {
                 keys.add(hash(key));
@@ -59,7 +59,7 @@ final class FormerKeys {
     private boolean hasAny(StoreImage image) {
         Set<String> topics = image.kind().isTopic() ? Set.of(image.name()) : image.placingTopics();
         var found = new AtomicBoolean();
-        image.forEachRow((row, partition) -> {
+        image.forEachRow((row, _) -> {
             byte[] key = image.recordKeyOf(row);
             if (key != null && !found.get()) {
                 found.set(byStore.values().stream()

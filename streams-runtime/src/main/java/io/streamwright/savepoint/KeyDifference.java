@@ -70,7 +70,7 @@ final class KeyDifference {
             Map<Bytes, Sides> keys = new LinkedHashMap<>();
             bucket.forEach(
                     scratch.path(),
-                    row -> keys.computeIfAbsent(Bytes.wrap(row.key()), any -> new Sides())
+                    row -> keys.computeIfAbsent(Bytes.wrap(row.key()), _ -> new Sides())
                             .add(row));
             keys.forEach((key, sides) -> sides.ifDifferent(key).ifPresent(stale -> notes.add(stale.toNote())));
             scratch.delete(bucket);

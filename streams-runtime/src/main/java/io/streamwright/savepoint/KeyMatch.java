@@ -67,7 +67,7 @@ interface KeyMatch {
                                         stored,
                                         byTopic.computeIfAbsent(
                                                 keys.topic(),
-                                                any -> requireNonNull(
+                                                _ -> requireNonNull(
                                                         keys.write(key, new RecordHeaders()),
                                                         "the key serializer returned null")));
                     });

@@ -139,7 +139,7 @@ final class KeyMove<K, R> {
                     }
                 });
             case REQUESTS, RESPONSES ->
-                forEach((row, former) -> {
+                forEach((_, _) -> {
                     throw refusal(
                             "it has unread records of a foreign-key join. Run streamwright drain, and take another savepoint");
                 });
@@ -232,7 +232,7 @@ final class KeyMove<K, R> {
         if (isOfLeftTable()) {
             Moved left = move(
                     row, value.primaryKey().get(), Bytes.EMPTY, Objects.requireNonNullElse(value.partition(), former));
-            value = value.withPrimaryKey(left.key).moved(any -> left.partition);
+            value = value.withPrimaryKey(left.key).moved(_ -> left.partition);
         } else {
             Moved right = move(row, foreignKey, Bytes.EMPTY, former);
             foreignKey = right.key.get();
@@ -275,7 +275,7 @@ final class KeyMove<K, R> {
         long origin = hash(key, former);
         if (!image.kind().isTopic()
                 && image.kind() != RowKind.CALLS
-                && origins.computeIfAbsent(hash(bytes, next), any -> origin) != origin) {
+                && origins.computeIfAbsent(hash(bytes, next), _ -> origin) != origin) {
             throw refusal("two of its keys would become " + changed + ". Merge or delete their rows first");
         }
         count++;

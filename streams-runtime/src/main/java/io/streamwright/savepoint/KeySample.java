@@ -47,7 +47,7 @@ final class KeySample {
         this.isFromProducers = image.mayHaveKeysOfProducers();
         List<String> types = image.keyTypes();
         boolean isPlain = types.stream().allMatch(StoreImage::isPlain);
-        image.forEachKey((key, partition) -> add(Partitioning.withoutWindow(key, windowBytes), isPlain));
+        image.forEachKey((key, _) -> add(Partitioning.withoutWindow(key, windowBytes), isPlain));
         this.storedKeys = keys.size();
         this.mayBeRewritten = storedKeys > 0 && types.stream().anyMatch(KeySample::mayRewrite);
     }
@@ -102,7 +102,7 @@ final class KeySample {
      */
     private boolean accountsFor(Set<Bytes> input) {
         Set<Bytes> stored = new HashSet<>();
-        image.forEachKey((key, partition) -> {
+        image.forEachKey((key, _) -> {
             for (byte[] form : List.of(key, Partitioning.withoutWindow(key, windowBytes))) {
                 if (input.contains(Bytes.wrap(form))) {
                     stored.add(Bytes.wrap(form));

@@ -75,7 +75,7 @@ final class NewKeys<K> {
 
     private void requireStoredId(WrittenKey written, KeySchema schema, Bytes id) {
         Map<Bytes, LogRecord> oneOfEachId = new HashMap<>();
-        image.forEachRow((row, partition) -> {
+        image.forEachRow((row, _) -> {
             if (image.mayHaveSchemaId(row)) {
                 oneOfEachId.putIfAbsent(RegistryPrefix.of(requireNonNull(row.key())), row);
             }

@@ -23,7 +23,7 @@ final class QueuedReplays {
         manifest.topics().stream()
                 .filter(manifest::holdsReplays)
                 .forEach(saved -> saved.files()
-                        .get(0)
+                        .getFirst()
                         .forEach(
                                 directory,
                                 entry -> replays.queuedIn(entry)
@@ -47,7 +47,7 @@ final class QueuedReplays {
         if (saved == null) {
             return manifest;
         }
-        RecordFile changed = copy(manifest, saved.files().get(0), draft.path(), draft, change, otherwise);
+        RecordFile changed = copy(manifest, saved.files().getFirst(), draft.path(), draft, change, otherwise);
         saved.files().forEach(draft::delete);
         return manifest.with(saved.withFiles(List.of(changed)));
     }

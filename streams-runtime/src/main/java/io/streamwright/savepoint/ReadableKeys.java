@@ -76,7 +76,7 @@ final class ReadableKeys<K> implements KeyMatch {
         for (int index = 0; control == null && index < stores.size(); index++) {
             StoreImage image = stores.get(index);
             candidates = 0;
-            image.forEachRow((row, partition) -> {
+            image.forEachRow((row, _) -> {
                 try {
                     if (control == null && candidates++ < MAX_CANDIDATES_PER_STORE) {
                         var _ = read(image, row);

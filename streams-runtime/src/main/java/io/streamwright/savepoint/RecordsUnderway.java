@@ -78,7 +78,7 @@ record RecordsUnderway(StoreImage target) {
 
     private static boolean hasRows(StoreImage store) {
         var found = new AtomicBoolean();
-        store.forEachRow((row, partition) ->
+        store.forEachRow((row, _) ->
                 found.set(found.get() || !store.format().valuesOf(row).isEmpty()));
         return found.get();
     }

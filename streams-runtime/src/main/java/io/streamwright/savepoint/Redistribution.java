@@ -91,7 +91,7 @@ final class Redistribution {
                 .forEach(replays ->
                         moved.put(replays.name(), moveReplays(replays, new ReplayPlacement(deployment, Map.of()))));
         int maxLength = log.topics().maxOffsetMetadataLength().orElse(SAFE_METADATA_LENGTH);
-        topics.forEach((name, topic) -> moved.computeIfAbsent(name, any -> withNewPartitions(topic, maxLength)));
+        topics.forEach((name, topic) -> moved.computeIfAbsent(name, _ -> withNewPartitions(topic, maxLength)));
         return new Manifest(
                 manifest.applicationId(),
                 manifest.createdMs(),
@@ -164,7 +164,7 @@ final class Redistribution {
     private SavedTopic moveReplays(SavedTopic saved, ReplayPlacement placement) {
         RecordFile file = QueuedReplays.copy(
                 manifest,
-                saved.files().get(0),
+                saved.files().getFirst(),
                 directory,
                 draft,
                 replay -> Optional.of(placement.place(replay)),
@@ -216,7 +216,7 @@ final class Redistribution {
         return manifest.topics(Role.INPUT).stream()
                 .filter(input ->
                         names.contains(input.name()) && growth.of(input.name()).grows())
-                .flatMap(input -> latestKeys.computeIfAbsent(input.name(), any -> readLatestKeys(input)).stream())
+                .flatMap(input -> latestKeys.computeIfAbsent(input.name(), _ -> readLatestKeys(input)).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -246,7 +246,7 @@ final class Redistribution {
         int windowBytes = placement.partitioning().windowBytes();
         if (image.description().isOfWindowedAggregation()
                 && keys.after() % keys.before() != 0
-                && !image.allKeysMatch((key, partition) -> Arrays.equals(
+                && !image.allKeysMatch((key, _) -> Arrays.equals(
                         placement.recordKey().apply(key), Partitioning.withoutWindow(key, windowBytes)))) {
             throw new SavepointException("store " + image.name()
                     + " has windows, and other keys than its records. Choose a multiple of " + keys.before()

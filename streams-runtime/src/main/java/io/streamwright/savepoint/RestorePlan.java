@@ -123,7 +123,7 @@ final class RestorePlan {
         shadow.verify(Iterables.concat(grownTopics.keySet(), Lists.transform(newInputs, SavedTopic::name)));
         checkComplete();
         check.conclude();
-        shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
+        shadow.warningOnSameLog().filter(_ -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
         if (!(isSameLog && isOwnState()) && !shadow.isShadow()) { // a switch compares a shadow's dead letters
             new StrandedLetters(manifest, target, isSameLog).lineFor(settings).ifPresent(lines::add);
         }
@@ -542,7 +542,7 @@ final class RestorePlan {
             Map<TopicPartition, Long> starts = topics.startOffsets(target.partitionsOf(later));
             inputOffsets.putAll(starts);
             lines.addAll(inputs.checkGrown(starts));
-            lines.addAll(inputs.checkWhole(Maps.transformValues(starts, any -> 0L)));
+            lines.addAll(inputs.checkWhole(Maps.transformValues(starts, _ -> 0L)));
             later.forEach(input -> inputs.checkWrittenAgain(
                     input,
                     manifest.recorded(),

@@ -137,8 +137,7 @@ record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, L
     static Map<Integer, byte[]> numberedRows(RecordFile file, Path directory) {
         Map<Integer, byte[]> rows = new HashMap<>();
         file.forEach(
-                directory,
-                row -> rows.compute(Ints.fromByteArray(requireNonNull(row.key())), (number, earlier) -> row.value()));
+                directory, row -> rows.compute(Ints.fromByteArray(requireNonNull(row.key())), (_, _) -> row.value()));
         return rows;
     }
 

@@ -131,8 +131,8 @@ final class SavedInputs {
         }
         Set<Fate> fates = EnumSet.noneOf(Fate.class);
         partitionsOf(topic)
-                .forEach(input -> SourceRows.compare(manifest, store, directory, input)
-                        .accept((row, fate, next) -> fates.add(fate)));
+                .forEach(input ->
+                        SourceRows.compare(manifest, store, directory, input).accept((_, fate, _) -> fates.add(fate)));
         if (fates.contains(Fate.EXPIRED)) {
             losses.add(new InputLoss(
                     topic, affected, "has lost rows to retention that store " + store + " is loaded from", true));

@@ -66,7 +66,7 @@ public final class Savepoint {
 
     private Optional<String> recorded(String store, boolean isKey) {
         return StoreImage.topicsIn(manifest)
-                        .containsKey(Splitter.on('/').splitToList(store).get(0))
+                        .containsKey(Splitter.on('/').splitToList(store).getFirst())
                 ? StoreImage.of(directory, manifest, store).type(isKey)
                 : Optional.empty();
     }
@@ -112,7 +112,7 @@ public final class Savepoint {
      * @throws SavepointException if there is no such store, or a serde fails
      */
     public <K, V> void forEach(SavedStore<K, V> store, Consumer<SavedRow<K, V>> visitor) {
-        StoreImage.of(directory, manifest, store.name()).forEach(store, any -> true, visitor);
+        StoreImage.of(directory, manifest, store.name()).forEach(store, _ -> true, visitor);
     }
 
     /** Returns the rows of a key: at most one in a key-value store, and its windows or versions in others. It reads the whole store. */

@@ -275,7 +275,7 @@ public final class SavepointEdit implements AutoCloseable {
                                                 value));
                 // Without its deletion, the version before it would become valid again.
                 return Optional.of(changed)
-                        .filter(any ->
+                        .filter(_ ->
                                 changed.value() != null || row.value() == null || image.kind() == RowKind.VERSIONS);
             };
             if (!forwards) {
@@ -334,7 +334,7 @@ public final class SavepointEdit implements AutoCloseable {
         marks.changed(placeOf(image), EditMarks.Change.CONVERTED);
         keepQueued(
                 image,
-                replay -> Optional.of(replay).filter(any -> !replay.holder().equals(image.name())));
+                replay -> Optional.of(replay).filter(_ -> !replay.holder().equals(image.name())));
     }
 
     /** Replaces the queued records. Those without a replacement wait for the user's consent. */
@@ -372,15 +372,14 @@ public final class SavepointEdit implements AutoCloseable {
             StoreImage image = image(store.name());
             var match = new MarkedKeys(KeyMatch.of(key, store.keySerde()), marks, placeOf(image));
             long count = delete(image, match)
-                    + rewriteQueued(
-                            image, (partition, row) -> Optional.of(row).filter(any -> !match.matches(image, row)));
+                    + rewriteQueued(image, (_, row) -> Optional.of(row).filter(_ -> !match.matches(image, row)));
             match.markIfUnseen(key, store.keySerde().serializer(), image.topic().name());
             return noteChanges(image, count);
         });
     }
 
     private long delete(StoreImage image, KeyMatch key) {
-        return rewrite(image, (partition, row) -> Optional.of(row).filter(any -> !key.matches(image, row)));
+        return rewrite(image, (_, row) -> Optional.of(row).filter(_ -> !key.matches(image, row)));
     }
 
     /**
@@ -575,7 +574,7 @@ public final class SavepointEdit implements AutoCloseable {
         keepQueued(
                 image(store),
                 replay -> Optional.of(replay)
-                        .filter(any -> !topics.contains(replay.source().topic())));
+                        .filter(_ -> !topics.contains(replay.source().topic())));
     }
 
     private Stream<String> warningsOfReplays() {

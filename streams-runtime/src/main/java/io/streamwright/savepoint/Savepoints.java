@@ -297,7 +297,7 @@ public final class Savepoints {
                 Repair.needToRestore(inventory, settings);
                 inventory.check().conclude();
                 try (var offsets = new DraftDirectory(saved.next())) {
-                    if (check(new Capture(inventory, offsets, line -> {}).run(false), rescaling, target)
+                    if (check(new Capture(inventory, offsets, _ -> {}).run(false), rescaling, target)
                             .isEmpty()) {
                         return List.of();
                     }
@@ -358,13 +358,13 @@ public final class Savepoints {
     private ApplicationLog open(String address) {
         return ApplicationLog.open(
                 settings,
-                (configured, clients) ->
+                (_, clients) ->
                         provider.isPresent() ? provider.get().open(address, clients) : Logs.open(address, clients));
     }
 
     /** What follows the checks. */
     private interface Changes {
-        Changes NONE = (restore, beforeGrowth) -> {};
+        Changes NONE = (_, _) -> {};
 
         void make(Restore restore, Runnable beforeGrowth);
     }

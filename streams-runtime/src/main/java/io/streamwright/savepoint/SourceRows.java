@@ -91,7 +91,7 @@ final class SourceRows {
                 }
                 List<RetainedInput> inputs = RetainedInput.from(log, topic.offsets());
                 try {
-                    if (inputs.get(0).mayBeCompacted()) {
+                    if (inputs.getFirst().mayBeCompacted()) {
                         files.put(
                                 name,
                                 inputs.stream()

@@ -36,7 +36,7 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
                 isWhole ? inUse(plan.inventory.deployment().stores()).get(name) : null;
         StateDescription saved = inUse(savepoint.manifest.deployment()).get(name);
         Optional<SavedTopic> changelog = Optional.ofNullable(saved)
-                .map(any -> savepoint.manifest.changelogs().get(name));
+                .map(_ -> savepoint.manifest.changelogs().get(name));
         boolean hasSameTopic = former != null && saved != null && former.topic().equals(saved.topic());
         boolean isRebuilt = plan.inventory
                 .deployment()

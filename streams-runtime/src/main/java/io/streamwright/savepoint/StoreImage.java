@@ -61,7 +61,7 @@ record StoreImage(
     /** Takes the name of a store or repartition topic, which a slash and a part may follow. */
     static StoreImage of(Path directory, Manifest manifest, String address) {
         List<String> names = Splitter.on('/').limit(2).splitToList(address);
-        String name = names.get(0);
+        String name = names.getFirst();
         SavedTopic topic = topicsIn(manifest).get(name);
         if (topic == null) {
             throw new SavepointException("the savepoint has no store " + name + "; its stores are "
@@ -141,7 +141,7 @@ record StoreImage(
             return Set.of(HeldData.WHOLE);
         }
         Set<String> parts = new TreeSet<>();
-        forEachRow((row, partition) -> {
+        forEachRow((row, _) -> {
             if (isSelected(row)) {
                 parts.add(format.partOf(row));
             }

@@ -88,7 +88,7 @@ final class TopicCopy implements AutoCloseable {
                 reader.seek(partition, copy.skippedBelow);
             }
         });
-        readUpTo(reading, Long.MAX_VALUE, (partition, offset) -> {});
+        readUpTo(reading, Long.MAX_VALUE, (_, _) -> {});
         for (Partition copy : partitions.values()) {
             copy.maxDelayMs = Math.max(copy.maxDelayMs, clock.monotonicMs() - copy.completeAtMs);
             copy.completeAtMs = readAtMs;
@@ -111,12 +111,12 @@ final class TopicCopy implements AutoCloseable {
     /** Reads partitions again, to learn which records compaction has removed. That holds if nothing was written since the last pass. */
     void verify(Set<TopicPartition> doubtful, GroupReading reading, long deadlineMs) {
         Map<TopicPartition, ImmutableLongArray.Builder> found =
-                new HashMap<>(Maps.toMap(doubtful, any -> ImmutableLongArray.builder()));
+                new HashMap<>(Maps.toMap(doubtful, _ -> ImmutableLongArray.builder()));
         topics.startOffsets(found.keySet()).forEach(reader::seek);
         if (!readUpTo(
                 reading,
                 deadlineMs,
-                (partition, offset) -> found.computeIfPresent(partition, (any, offsets) -> offsets.add(offset)))) {
+                (partition, offset) -> found.computeIfPresent(partition, (_, offsets) -> offsets.add(offset)))) {
             throw new SavepointException(
                     "there is no savepoint, because the copy took longer than the delete.retention.ms of "
                             + Inventory.topicsOf(found.keySet())
@@ -211,7 +211,7 @@ final class TopicCopy implements AutoCloseable {
         private long completeAtMs;
 
         private long maxDelayMs;
-        private LongPredicate isInLog = offset -> true;
+        private LongPredicate isInLog = _ -> true;
 
         Partition(RecordFile.Writer file, long startMs) {
             this.file = file;

@@ -49,7 +49,7 @@ final class FingerprintSort implements AutoCloseable {
             while (runs.size() >= MERGED_RUNS
                     && runs.get(runs.size() - MERGED_RUNS).length == Iterables.getLast(runs).length) {
                 List<Run> merged = List.copyOf(runs.subList(runs.size() - MERGED_RUNS, runs.size()));
-                write(merge(merged), MERGED_RUNS * merged.get(0).length);
+                write(merge(merged), MERGED_RUNS * merged.getFirst().length);
                 for (Run run : merged) {
                     run.file.close();
                 }
@@ -95,7 +95,7 @@ final class FingerprintSort implements AutoCloseable {
     private record Run(FileChannel file, long length) {
         Iterator<Fingerprint> read() {
             var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file)));
-            return Iterators.transform(LongStream.range(0, length).iterator(), index -> {
+            return Iterators.transform(LongStream.range(0, length).iterator(), _ -> {
                 try {
                     return Fingerprint.read(in);
                 } catch (IOException e) {

@@ -265,7 +265,7 @@ final class LagWait {
     }
 
     private boolean hasRecords(Span span) {
-        return scanned.computeIfAbsent(span, any -> {
+        return scanned.computeIfAbsent(span, _ -> {
             try {
                 return !CommittedScan.scan(
                         shadow.log(),

@@ -99,7 +99,7 @@ final class Leftovers {
     static Leftovers ofShadow(Inventory inventory, Set<String> needed, ShadowRecord givenUp) {
         var found = new Leftovers(inventory, needed);
         found.requireStopped();
-        found.addCopies(any -> false);
+        found.addCopies(_ -> false);
         found.addState();
         found.add(inventory.deploymentTopic());
         found.lastRecord = Optional.of(givenUp);

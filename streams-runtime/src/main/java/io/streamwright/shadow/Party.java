@@ -112,7 +112,7 @@ final class Party implements AutoCloseable {
         own.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
         own.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, topic);
         own.remove(StreamsConfig.SHADOW_OF_CONFIG);
-        return DeadLetterQueue.of(own, logs).withProgress(line -> {});
+        return DeadLetterQueue.of(own, logs).withProgress(_ -> {});
     }
 
     /** Fences other commands, and returns all that they have asked for. */

@@ -87,7 +87,7 @@ public final class ShadowComparison {
                 new StreamsConfig(settings),
                 Set.of(),
                 Set.of(),
-                (topic, record) -> requireNonNull(record.value()),
+                (_, record) -> requireNonNull(record.value()),
                 DEFAULT_SETTLE_TIME);
     }
 

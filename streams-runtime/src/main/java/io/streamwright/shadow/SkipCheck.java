@@ -237,7 +237,7 @@ final class SkipCheck {
     /** Returns the test of whether the original has skipped a record after the shadow's beginning. */
     private Predicate<HashCode> readByShadow() {
         if (!beginning.skipsInput()) {
-            return any -> true;
+            return _ -> true;
         }
         Set<HashCode> records = new HashSet<>();
         scan(original, topic.map(Set::of).orElse(Set.of()), beginning::expectedFrom, record -> {

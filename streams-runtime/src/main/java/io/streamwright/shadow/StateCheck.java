@@ -163,7 +163,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                 .partialInputs()
                 .orElseGet(() -> RetainedInput.losses(
                                 shadow.application.log(),
-                                Maps.toMap(shadow.application.partitionsOf(record.inputs()), any -> 0L),
+                                Maps.toMap(shadow.application.partitionsOf(record.inputs()), _ -> 0L),
                                 readers,
                                 RetainedInput.State.EMPTY)
                         .stream()
@@ -216,7 +216,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
         }
         // Any join, processor or transformer can read a global table.
         Set<String> globals = own.topics()
-                .filter(any -> !readers().uses().isEmpty())
+                .filter(_ -> !readers().uses().isEmpty())
                 .map(RecordedTopics::globals)
                 .orElse(Set.of());
         ask(

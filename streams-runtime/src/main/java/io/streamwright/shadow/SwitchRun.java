@@ -119,7 +119,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 shadow.id(),
                 Sets.union(
                         options.tables(),
-                        earlier.filter(any -> !options.accepted().contains(TableCheck.UNCORRECTED))
+                        earlier.filter(_ -> !options.accepted().contains(TableCheck.UNCORRECTED))
                                 .map(Entry.Retirement::correctedTables)
                                 .orElse(Set.of())));
         if (!earlier.equals(Optional.of(retirement))) {

@@ -109,7 +109,7 @@ record TableCheck(
                 if (rows.exist()) {
                     doubt.or(() -> Optional.of(
                                             "no update will remove the keys that the shadow lacks (with unchanged code, those of updates that its caches have merged)")
-                                    .filter(any -> rows.surplus() > 0))
+                                    .filter(_ -> rows.surplus() > 0))
                             .ifPresentOrElse(
                                     cause -> ask(output, cause + ", and there are " + rows + CORRECT),
                                     () -> lines.addAll(warningOf(output, rows)));
@@ -326,7 +326,7 @@ record TableCheck(
                 .flatMap(table -> table.obstacle().stream())
                 .filter(TableOutput.Obstacle.SHARED::equals)
                 .findAny()
-                .map(any -> "several branches write it, whose order decides a key's last value");
+                .map(_ -> "several branches write it, whose order decides a key's last value");
     }
 
     private void ask(String output, String cause) {

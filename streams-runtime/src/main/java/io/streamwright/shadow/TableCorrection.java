@@ -58,7 +58,7 @@ final class TableCorrection {
 
     /** Compares the two topics, and writes nothing. Call either this or {@link #run}, once. */
     Differences count() {
-        return compare(shadow.settledEnds(Set.of(output, copy)), any -> {});
+        return compare(shadow.settledEnds(Set.of(output, copy)), _ -> {});
     }
 
     /** Like {@link #count} while the successor writes. It leaves out the keys that were written since the cut. */
@@ -110,8 +110,7 @@ final class TableCorrection {
 
     private boolean hasAllRecords() {
         return RetainedInput.from(
-                        shadow.application.log(),
-                        Maps.toMap(shadow.application.partitionsOf(Set.of(output)), any -> 0L))
+                        shadow.application.log(), Maps.toMap(shadow.application.partitionsOf(Set.of(output)), _ -> 0L))
                 .stream()
                 .allMatch(partition -> partition.startOffset() == 0 && !partition.mayBeCompacted());
     }

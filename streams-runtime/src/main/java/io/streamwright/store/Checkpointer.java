@@ -163,7 +163,7 @@ final class Checkpointer {
     }
 
     private StoreUpdate unchanged() {
-        return new StoreUpdate(name, position(), receiver -> {});
+        return new StoreUpdate(name, position(), _ -> {});
     }
 
     private long position() {

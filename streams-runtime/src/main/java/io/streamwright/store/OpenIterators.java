@@ -112,7 +112,7 @@ final class OpenIterators {
     private synchronized void noteAges() {
         long nowMs = Clock.system().nowMs();
         open.forEach(iterator -> iterator.firstSeenMs = Math.min(iterator.firstSeenMs, nowMs));
-        oldestOpenedMs = open.isEmpty() ? Long.MAX_VALUE : open.get(0).firstSeenMs;
+        oldestOpenedMs = open.isEmpty() ? Long.MAX_VALUE : open.getFirst().firstSeenMs;
     }
 
     /** Returns about when the oldest open iterator was opened; {@link Long#MAX_VALUE} if there is none. */

@@ -186,7 +186,7 @@ record OpenStore(
 
     /** Returns the storage updates that apply restored changelog records. */
     List<StoreUpdate> restoring(List<LogRecord> records, long nextOffset) {
-        StoreUpdate unchanged = new StoreUpdate(name(), nextOffset, receiver -> {});
+        StoreUpdate unchanged = new StoreUpdate(name(), nextOffset, _ -> {});
         return bytes.restoring(
                 keys.restoring(bytes, records, layout.valueLayout(), unchanged).with(checkpoints.carried()));
     }

@@ -77,7 +77,7 @@ public final class Restorer implements AutoCloseable {
         var follower = new ChangelogFollower(
                 log,
                 readersBySubTopology.computeIfAbsent(
-                        options.taskId().subtopology(), any -> new ChangelogReader(log, FollowerRole.RESTORE)),
+                        options.taskId().subtopology(), _ -> new ChangelogReader(log, FollowerRole.RESTORE)),
                 lookups,
                 options.context().applicationId(),
                 FollowerRole.RESTORE,

@@ -170,7 +170,7 @@ public final class RowEdits {
     /** Deserializes the key of a changelog record, unless one of some stores with the same keys would serialize the result differently. */
     @SuppressWarnings("unchecked") // as above
     public static Optional<Object> exactKeyOf(List<StateStore> tables, byte[] id, Header[] headers) {
-        return Optional.of(keyOf((TypedStore<Object, Object>) tables.get(0), id, headers))
+        return Optional.of(keyOf((TypedStore<Object, Object>) tables.getFirst(), id, headers))
                 .filter(key -> tables.stream().allMatch(table -> hasId((TypedStore<Object, Object>) table, key, id)));
     }
 

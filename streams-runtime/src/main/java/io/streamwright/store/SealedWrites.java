@@ -1,6 +1,5 @@
 package io.streamwright.store;
 
-import java.util.function.Consumer;
 import com.google.common.base.Suppliers;
 import io.streamwright.store.PackedWrites.Change;
 import io.streamwright.store.committed.BytesIterator;
@@ -69,7 +68,7 @@ final class SealedWrites implements CommitInFlight.Writes, SnapshotAfterWrites.W
                         .map(write -> new Change(
                                 Bytes.wrap(write.key().get().clone()), write.bytes(), write.start(), write.length()))
                         .toList();
-        return new MergedIterator(changes, before, forward, closed -> {});
+        return new MergedIterator(changes, before, forward, _ -> {});
     }
 
     @Override

@@ -189,7 +189,7 @@ public final class StandaloneStores implements StoreProvider {
 
         /** Tests share a store among threads, which the stores of Kafka Streams allow. */
         private <T> T locked(Class<T> type, T target) {
-            return Reflection.newProxy(type, (proxy, method, arguments) -> {
+            return Reflection.newProxy(type, (_, method, arguments) -> {
                 synchronized (this) {
                     try {
                         Object result = method.invoke(target, arguments);
@@ -204,7 +204,7 @@ public final class StandaloneStores implements StoreProvider {
         @Override
         public synchronized void commit() {
             TaskStores opened = Objects.requireNonNull(stores);
-            opened.writeChanges((changelog, timestamp, key, value, headers) -> {});
+            opened.writeChanges((_, _, _, _, _) -> {});
             opened.seal();
             opened.commit(Map.of());
         }

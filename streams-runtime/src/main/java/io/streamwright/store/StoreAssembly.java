@@ -138,7 +138,7 @@ final class StoreAssembly {
         var custom = new CustomStore(definition, options.context(), directory(definition), new CustomStore.Backing() {
             @Override
             public void adopt(TypedStore<?, ?> wrapped) {
-                OpenStore store = stores.computeIfAbsent(name, any -> open(definition, wrapped.spec()));
+                OpenStore store = stores.computeIfAbsent(name, _ -> open(definition, wrapped.spec()));
                 wrapped.standAlone(null);
                 wrapped.open(
                         new SharedBytes(name, store.bytes(), owner, view),
@@ -158,7 +158,7 @@ final class StoreAssembly {
             LOG.warn("store {} is corrupted, and is opened again without its files", name, e);
             custom.open(true);
         }
-        publish(stores.computeIfAbsent(name, any -> changeBuffer(definition)), snapshot -> custom.instance());
+        publish(stores.computeIfAbsent(name, _ -> changeBuffer(definition)), _ -> custom.instance());
     }
 
     /**
@@ -227,7 +227,7 @@ final class StoreAssembly {
                 CommittedStorage storage = storage(
                         definition,
                         spec,
-                        empty -> new SuppliedVersions(
+                        _ -> new SuppliedVersions(
                                 directory.open(spec.supplier(), context, true), supplier.historyRetentionMs()));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 yield open(definition, VersionedKeys.in(bytes, supplier), storage, bytes, new VersionedStore<>(spec));

@@ -47,7 +47,7 @@ public interface StoreKeys {
 
     /** Returns which writes of the store's open transaction, which must be complete, no restore needs. Never all that have a changelog key. */
     default Predicate<StoreWrite> needless(TransactionalStore store, ValueLayout values) {
-        return write -> false;
+        return _ -> false;
     }
 
     /** Returns the changelog headers for each write of the store's open transaction, which must be complete. */

@@ -223,12 +223,12 @@ public final class TaskStores implements AutoCloseable {
     public void useSnapshots(Snapshots shared) {
         stores.values().stream()
                 .filter(StoreSnapshots::suit)
-                .forEach(store ->
-                        snapshots.computeIfAbsent(store.name(), any -> new StoreSnapshots(store, view, shared)));
+                .forEach(
+                        store -> snapshots.computeIfAbsent(store.name(), _ -> new StoreSnapshots(store, view, shared)));
     }
 
     Optional<StoreSnapshots> snapshotsOf(String store) {
-        return Optional.ofNullable(snapshots.get(store)).filter(any -> trustsSnapshots);
+        return Optional.ofNullable(snapshots.get(store)).filter(_ -> trustsSnapshots);
     }
 
     OpenStore named(String name) {
@@ -290,7 +290,7 @@ public final class TaskStores implements AutoCloseable {
             long reached = through.take(
                     new FetchedRecords(source, records, nextOffset),
                     sourceOffsets.getOrDefault(source, new OffsetAndMetadata(0)));
-            writeChanges((changelog, timestamp, key, value, headers) -> {
+            writeChanges((changelog, _, _, _, _) -> {
                 throw new IllegalStateException("restoring store " + restored.name() + " of task " + options.taskId()
                         + " from " + source + " wrote to the store of changelog " + changelog
                         + ": the processor that keeps a read-only store may write to that store only");
@@ -466,7 +466,7 @@ public final class TaskStores implements AutoCloseable {
      */
     public long partitionTime(TopicPartition input) {
         List<Checkpointer> found = reprocessed.get(input);
-        return found.isEmpty() ? Checkpoint.NO_PARTITION_TIME : found.get(0).partitionTime();
+        return found.isEmpty() ? Checkpoint.NO_PARTITION_TIME : found.getFirst().partitionTime();
     }
 
     /** Returns whether {@link #prefetch} is worth calling: a store that is being read is large, or partly on disk. */

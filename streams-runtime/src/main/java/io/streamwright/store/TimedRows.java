@@ -159,7 +159,7 @@ final class TimedRows extends TransactionalStore {
     @Override
     List<StoreUpdate> committing(StoreUpdate rows) {
         Overlay changes = times.committing();
-        StoreUpdate.Changes entries = changes == null ? receiver -> {} : changes.changesOutside(List.of());
+        StoreUpdate.Changes entries = changes == null ? _ -> {} : changes.changesOutside(List.of());
         return List.of(rows, new StoreUpdate(index, rows.position(), entries));
     }
 

@@ -161,7 +161,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                 name(),
                 scan(binding, keyBytes, times, forward),
                 stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
-                (stored, value) -> layout().timeOf(stored),
+                (stored, _) -> layout().timeOf(stored),
                 stored -> binding.serdes().read(stored, shape));
     }
 

@@ -61,7 +61,7 @@ class WindowEntries<K, S> implements KeyValueIterator<K, S> {
     @Override
     public boolean hasNext() {
         // the store closes all of them when its task is closed
-        if (closed || (!ranges.isEmpty() && ranges.get(0).isClosed())) {
+        if (closed || (!ranges.isEmpty() && ranges.getFirst().isClosed())) {
             throw new InvalidStateStoreException("an iterator of store " + store + " was used after it was closed");
         }
         return range < ranges.size();

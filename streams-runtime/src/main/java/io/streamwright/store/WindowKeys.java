@@ -107,7 +107,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
         long earlierMs = (before == null ? layout.fresh() : before).observedMs();
         long droppedMs = layout.droppedMs(header());
         if (!store.open().hasHiddenDeletions() && droppedMs - 1 <= earlierMs) {
-            return write -> false;
+            return _ -> false;
         }
         Predicate<StoreWrite> isDead =
                 write -> write.undoesInsert() || (timeOf(write) > earlierMs && timeOf(write) < droppedMs);

@@ -42,7 +42,7 @@ final class DuePunctuations {
         boolean yields = setbacks != null && setbacks.search().takeSuspectsTurn();
         if (!yields && untilWallClockMs() == 0) {
             long nowMs = context.environment().clock().nowMs();
-            punctuate(PunctuationType.WALL_CLOCK_TIME, nowMs, node -> true);
+            punctuate(PunctuationType.WALL_CLOCK_TIME, nowMs, _ -> true);
         }
     }
 

@@ -152,7 +152,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     }
 
     private static TopicRef topicOf(SubTopology part) {
-        return ((SourceNode) part.nodes().get(0)).topics().get(0);
+        return ((SourceNode) part.nodes().getFirst()).topics().getFirst();
     }
 
     /** Merges the sub-topologies of the individual global stores into one. */
@@ -311,7 +311,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         if (!context.stores().hasChanges()) {
             return false;
         }
-        context.stores().writeChanges((changelog, timestamp, key, value, headers) -> {
+        context.stores().writeChanges((changelog, _, _, _, _) -> {
             throw new IllegalStateException("a global store has no changelog, but wrote to " + changelog);
         });
         Map<TopicPartition, Long> next = new HashMap<>(consumed);

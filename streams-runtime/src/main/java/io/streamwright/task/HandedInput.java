@@ -193,7 +193,7 @@ public final class HandedInput implements TransactionalState {
         void stop() {
             int unprocessed = queue.endHandOver();
             if (last != null) {
-                taken.computeIfPresent(last, (offer, count) -> count == unprocessed ? null : count - unprocessed);
+                taken.computeIfPresent(last, (_, count) -> count == unprocessed ? null : count - unprocessed);
             }
         }
     }

@@ -76,7 +76,7 @@ public record TaskAssembly(
             var feeds = new StoreFeeds(definition, settings, context, configured, extractor);
             TaskIntake intake = TaskIntake.of(inputs, definition, context, instance);
             var pipeline = new RecordPipeline(context, graph, faults, intake, budget, feeds);
-            Executor worker = action -> events.accept(nowMs -> action.run());
+            Executor worker = action -> events.accept(_ -> action.run());
             var features = new TaskFeatures(definition, instance, context, graph, intake, pipeline, output, worker);
             trace.ifPresent(features::traceRecords);
             if (!instance.orders().latest().writesCopies()) {

@@ -47,7 +47,7 @@ public record TaskDefinition(
     public interface GlobalStores {
 
         /** For an application without global stores. */
-        GlobalStores NONE = (name, reader) -> Optional.empty();
+        GlobalStores NONE = (_, _) -> Optional.empty();
 
         /**
          * Returns one task's read-only view of a global store's latest committed state.

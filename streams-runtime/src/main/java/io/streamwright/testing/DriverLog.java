@@ -185,7 +185,7 @@ final class DriverLog implements AutoCloseable {
     }
 
     private void take(TopicPartition partition, LogRecord record) {
-        produced.computeIfAbsent(partition.topic(), topic -> new ArrayDeque<>())
+        produced.computeIfAbsent(partition.topic(), _ -> new ArrayDeque<>())
                 .add(new ProducerRecord<>(
                         partition.topic(),
                         partition.partition(),

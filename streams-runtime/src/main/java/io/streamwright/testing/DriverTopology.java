@@ -41,7 +41,7 @@ record DriverTopology(Set<String> declared, boolean singlePartition, boolean isL
     public Blueprint apply(Blueprint topology) {
         Map<String, RepartitionTopic> repartitions = new HashMap<>(topology.repartitionTopics());
         if (singlePartition) {
-            repartitions.replaceAll((name, topic) -> new RepartitionTopic(topic.topic(), OptionalInt.empty()));
+            repartitions.replaceAll((_, topic) -> new RepartitionTopic(topic.topic(), OptionalInt.empty()));
         }
         List<SubTopology> parts = topology.subTopologies().stream()
                 .map(part -> new SubTopology(

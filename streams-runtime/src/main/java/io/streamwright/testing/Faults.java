@@ -81,7 +81,7 @@ final class Faults {
     }
 
     <T> T get(Invocation call, Supplier<T> work) {
-        return get(call, work, lost -> {});
+        return get(call, work, _ -> {});
     }
 
     /**
@@ -133,7 +133,7 @@ final class Faults {
     CompletableFuture<Optional<RuntimeException>> afterReply(Invocation call) {
         List<Fault> striking = striking(call, fault -> fault.point().afterEffect());
         return CompletableFuture.allOf(striking.stream().map(Fault::released).toArray(CompletableFuture<?>[]::new))
-                .thenApply(ignored -> failureOf(striking));
+                .thenApply(_ -> failureOf(striking));
     }
 
     private static Optional<RuntimeException> failureOf(List<Fault> faults) {

@@ -41,7 +41,7 @@ public final class InMemorySink<K extends @Nullable Object, V extends @Nullable 
         for (int left = records().size(); left > keptRecords; ) {
             Commit<K, V> lost = commits.remove(commits.size() - 1);
             left -= lost.records().size();
-            positions.compute(lost.partition(), (partition, position) -> lost.before());
+            positions.compute(lost.partition(), (_, _) -> lost.before());
             epochs.merge(lost.partition(), 1L, Long::sum);
         }
     }

@@ -39,7 +39,7 @@ final class InputOffsets {
     }
 
     private List<Entry> of(TopicPartition partition) {
-        return entries.computeIfAbsent(partition, any -> new ArrayList<>());
+        return entries.computeIfAbsent(partition, _ -> new ArrayList<>());
     }
 
     /**

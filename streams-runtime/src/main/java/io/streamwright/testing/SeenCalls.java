@@ -27,7 +27,7 @@ final class SeenCalls {
     }
 
     private static void addNames(Set<String> known, Stream<String> names) {
-        names.filter(name -> known.size() < MAX_NAMES).forEach(known::add);
+        names.filter(_ -> known.size() < MAX_NAMES).forEach(known::add);
     }
 
     @Override

@@ -48,7 +48,7 @@ final class LastCommit {
         }
         CommitInFlight shown = stores.committing(positions(undecided));
         CompletableFuture<CommitResult> reply = writer.commit();
-        var _ = writer.outcome().whenComplete((result, error) -> shown.decide(error == null));
+        var _ = writer.outcome().whenComplete((_, error) -> shown.decide(error == null));
         return reply;
     }
 

@@ -33,7 +33,7 @@ public final class RowPicker {
         // Two in a row, because some stores alternate between entries of an index and values.
         if (Long.bitCount(number / 2) <= 1) {
             var row = new LogRecord(-1, timestamp, key == null ? null : key.clone(), value.clone(), headers.clone());
-            picked.computeIfAbsent(topic, any -> new ArrayList<>()).add(row);
+            picked.computeIfAbsent(topic, _ -> new ArrayList<>()).add(row);
             topic.lastPicked = number;
         }
     }

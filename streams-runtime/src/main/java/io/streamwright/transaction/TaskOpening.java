@@ -115,7 +115,7 @@ final class TaskOpening {
         if (call.isDone()) {
             response.deliver(nowMs);
         } else {
-            var _ = call.whenComplete((offsets, error) -> events.accept(response));
+            var _ = call.whenComplete((_, _) -> events.accept(response));
         }
     }
 

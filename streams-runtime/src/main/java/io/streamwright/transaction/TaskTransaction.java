@@ -405,7 +405,7 @@ public final class TaskTransaction {
         lastCommit.aborted();
         participant.aborted();
         moveTo(ABORTING);
-        await(writer.abort(), (nothing, error, completedMs) -> abortCompleted(error, completedMs), nowMs);
+        await(writer.abort(), (_, error, completedMs) -> abortCompleted(error, completedMs), nowMs);
     }
 
     private void abortCompleted(@Nullable Throwable error, long nowMs) {

@@ -60,7 +60,7 @@ final class CdcTopology {
 
     private static KTable<String, Long> revenue(KTable<String, Sale> sales) {
         return sales.groupBy(
-                        (orderId, sale) -> KeyValue.pair(sale.country(), sale.cents()),
+                        (_, sale) -> KeyValue.pair(sale.country(), sale.cents()),
                         Grouped.with("by-country", Serdes.String(), Serdes.Long()))
                 .reduce(Long::sum, (sum, cents) -> sum - cents, store("revenue", Serdes.Long()));
     }

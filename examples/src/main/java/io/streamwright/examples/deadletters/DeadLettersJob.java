@@ -46,7 +46,7 @@ public final class DeadLettersJob extends FileJob {
         Launcher.quiet("task.fault", "error");
         LineFile raw = input.readLines();
         LineFile file = new LineFile(raw.path(), new QuakeLines().convertLeniently(raw.lines()));
-        return process(file, "lines", line -> null, QuakeTopology.topology(), QuakeTopology.TOPICS);
+        return process(file, "lines", _ -> null, QuakeTopology.topology(), QuakeTopology.TOPICS);
     }
 
     @Override

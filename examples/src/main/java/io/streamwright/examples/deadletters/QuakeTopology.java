@@ -40,11 +40,11 @@ final class QuakeTopology {
     static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, Double> quakes = builder.stream(LINES, Consumed.with(Serdes.ByteArray(), quakeSerde()))
-                .filter((key, quake) -> quake != null)
+                .filter((_, quake) -> quake != null)
                 .mapValues(Quake::checked)
-                .map((key, quake) -> KeyValue.pair(quake.id() + " " + quake.region(), quake.magnitude()));
+                .map((_, quake) -> KeyValue.pair(quake.id() + " " + quake.region(), quake.magnitude()));
         quakes.to(QUAKES, Produced.with(Serdes.String(), Serdes.Double()));
-        quakes.selectKey((key, magnitude) -> key.substring(key.indexOf(' ') + 1))
+        quakes.selectKey((key, _) -> key.substring(key.indexOf(' ') + 1))
                 .groupByKey(Grouped.with(Serdes.String(), Serdes.Double()))
                 .reduce(
                         Math::max,
@@ -58,7 +58,7 @@ final class QuakeTopology {
 
     /** Quakes are read and never written. */
     private static Serde<Quake> quakeSerde() {
-        Serializer<Quake> none = (topic, quake) -> {
+        Serializer<Quake> none = (_, _) -> {
             throw new UnsupportedOperationException("quakes are never serialized");
         };
         return Serdes.serdeFrom(none, new QuakeDeserializer());

@@ -28,7 +28,7 @@ record Delays(long flights, long minutes) {
     }
 
     static Serde<Delays> serde() {
-        return Serdes.serdeFrom((topic, delays) -> delays.toBytes(), (topic, bytes) -> read(ByteBuffer.wrap(bytes)));
+        return Serdes.serdeFrom((_, delays) -> delays.toBytes(), (_, bytes) -> read(ByteBuffer.wrap(bytes)));
     }
 
     /** An airport's delays on one day, paired with its delays over all days. */
@@ -51,8 +51,7 @@ record Delays(long flights, long minutes) {
         }
 
         static Serde<Compared> serde() {
-            return Serdes.serdeFrom(
-                    (topic, compared) -> compared.toBytes(), (topic, bytes) -> read(ByteBuffer.wrap(bytes)));
+            return Serdes.serdeFrom((_, compared) -> compared.toBytes(), (_, bytes) -> read(ByteBuffer.wrap(bytes)));
         }
     }
 }

@@ -49,6 +49,6 @@ record Flight(long departureMs, int delayMinutes, String origin, String line) {
     /** Returns a serde that stores a flight as its CSV line. */
     static Serde<Flight> serde() {
         return Serdes.serdeFrom(
-                (topic, flight) -> flight.line.getBytes(UTF_8), (topic, bytes) -> parse(new String(bytes, UTF_8)));
+                (_, flight) -> flight.line.getBytes(UTF_8), (_, bytes) -> parse(new String(bytes, UTF_8)));
     }
 }

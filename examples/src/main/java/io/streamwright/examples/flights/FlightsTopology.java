@@ -47,12 +47,12 @@ final class FlightsTopology {
         KGroupedStream<String, Flight> flights = builder.stream(
                         LINES,
                         Consumed.with(Serdes.String(), Flight.serde())
-                                .withTimestampExtractor((line, partitionTime) -> ((Flight) line.value()).departureMs()))
+                                .withTimestampExtractor((line, _) -> ((Flight) line.value()).departureMs()))
                 .groupByKey(Grouped.with(Serdes.String(), Flight.serde()));
 
         KTable<String, Delays> usual = flights.aggregate(
                 () -> Delays.NONE,
-                (airport, flight, delays) -> delays.plus(flight),
+                (_, flight, delays) -> delays.plus(flight),
                 Materialized.<String, Delays, KeyValueStore<Bytes, byte[]>>as("usual")
                         .withKeySerde(Serdes.String())
                         .withValueSerde(Delays.serde()));
@@ -61,14 +61,14 @@ final class FlightsTopology {
         KTable<Windowed<String>, Delays> days = flights.windowedBy(TimeWindows.ofSizeAndGrace(DAY, GRACE))
                 .aggregate(
                         () -> Delays.NONE,
-                        (airport, flight, delays) -> delays.plus(flight),
+                        (_, flight, delays) -> delays.plus(flight),
                         Materialized.<String, Delays, WindowStore<Bytes, byte[]>>as("days")
                                 .withKeySerde(Serdes.String())
                                 .withValueSerde(Delays.serde()));
 
         days.join(
                         usual,
-                        (airportAndDay, delays) -> airportAndDay.key(),
+                        (airportAndDay, _) -> airportAndDay.key(),
                         Compared::new,
                         TableJoined.as("day-beside-usual"),
                         Materialized.with(AIRPORT_AND_DAY, Compared.serde()))

@@ -99,7 +99,7 @@ final class Demonstration {
 
     private static CountDownLatch watchForShutdown(StreamsApp app) {
         CountDownLatch stopped = new CountDownLatch(1);
-        app.setStateListener((newState, oldState) -> {
+        app.setStateListener((newState, _) -> {
             if (newState == StreamsApp.State.ERROR) {
                 stopped.countDown();
             }
@@ -149,7 +149,7 @@ final class Demonstration {
     private void reportRecovery(Position before, Position after, String meanwhile) {
         List<Step> attempts =
                 steps.stream().filter(step -> step.partition() == FAILING).toList();
-        report.recovery(errors.get(0), before, attempts, after, meanwhile);
+        report.recovery(errors.getFirst(), before, attempts, after, meanwhile);
     }
 
     private void showCompletion(StreamsApp app, MarkerFault fault) throws InterruptedException {

@@ -37,7 +37,7 @@ final class BalanceHistory {
     }
 
     private Account account(int number) {
-        return accounts.computeIfAbsent(number, any -> new Account());
+        return accounts.computeIfAbsent(number, _ -> new Account());
     }
 
     Finding finding() {

@@ -109,7 +109,7 @@ final class LedgerAudit {
     private static void readPayments(CommittedRecords records, String topic, Consumer<Payment> reading)
             throws IOException, InterruptedException {
         var payment = new PaymentDeserializer();
-        records.read(topic, (key, value) -> reading.accept(payment.deserialize(topic, value)));
+        records.read(topic, (_, value) -> reading.accept(payment.deserialize(topic, value)));
     }
 
     void requested(Payment payment) {

@@ -61,7 +61,7 @@ final class LedgerDatabase implements AutoCloseable {
 
     void addTo(StreamsBuilder builder) {
         builder.stream(LedgerTopology.ACCEPTED, PAYMENTS)
-                .flatMap((payer, payment) -> List.of(
+                .flatMap((_, payment) -> List.of(
                         KeyValue.pair(payment.payer(), -payment.cents()),
                         KeyValue.pair(payment.payee(), payment.cents())))
                 .writeTo(

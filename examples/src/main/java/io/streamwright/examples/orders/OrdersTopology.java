@@ -47,9 +47,9 @@ final class OrdersTopology {
         KStream<String, String> events = builder.stream(EVENTS, Consumed.with(Serdes.String(), Serdes.String()));
         Produced<String, String> text = Produced.with(Serdes.String(), Serdes.String());
 
-        events.filter((order, event) -> PLACED.equals(event))
+        events.filter((_, event) -> PLACED.equals(event))
                 .mapValuesAsync(
-                        (order, event, call) -> client.sendAsync(
+                        (order, _, call) -> client.sendAsync(
                                         HttpRequest.newBuilder(service)
                                                 .header("Idempotency-Key", call.idempotencyKey())
                                                 .POST(HttpRequest.BodyPublishers.ofString(order))

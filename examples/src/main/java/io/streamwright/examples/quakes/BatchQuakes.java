@@ -21,7 +21,7 @@ final class BatchQuakes {
     private final Map<Integer, List<Quake>> known = new LinkedHashMap<>();
 
     void add(int partition, Quake quake) {
-        known.computeIfAbsent(partition, key -> new ArrayList<>()).add(quake);
+        known.computeIfAbsent(partition, _ -> new ArrayList<>()).add(quake);
     }
 
     /** Returns the quakes on the input topic. */

@@ -11,7 +11,7 @@ final class QuakeSerde implements Serde<Quake> {
 
     @Override
     public Serializer<Quake> serializer() {
-        return (topic, quake) -> quake.line().getBytes(UTF_8);
+        return (_, quake) -> quake.line().getBytes(UTF_8);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class QuakesTopology {
         KGroupedStream<String, Quake> quakes = builder.stream(
                         LINES,
                         Consumed.with(Serdes.String(), QUAKE)
-                                .withTimestampExtractor((line, partitionTime) -> ((Quake) line.value()).timeMs()))
+                                .withTimestampExtractor((line, _) -> ((Quake) line.value()).timeMs()))
                 .groupByKey(Grouped.with(Serdes.String(), QUAKE));
 
         quakes.windowedBy(TimeWindows.ofSizeAndGrace(DAY, GRACE))
@@ -71,8 +71,8 @@ final class QuakesTopology {
         quakes.windowedBy(SessionWindows.ofInactivityGapAndGrace(GAP, GRACE))
                 .aggregate(
                         () -> Swarm.NONE,
-                        (region, quake, swarm) -> swarm.plus(quake),
-                        (region, one, other) -> one.plus(other),
+                        (_, quake, swarm) -> swarm.plus(quake),
+                        (_, one, other) -> one.plus(other),
                         Materialized.<String, Swarm, SessionStore<Bytes, byte[]>>as("swarms")
                                 .withKeySerde(Serdes.String())
                                 .withValueSerde(Swarm.serde()))

@@ -36,9 +36,9 @@ record Swarm(long quakes, @Nullable Quake strongest) {
     /** Returns a serde that writes the count, followed by the CSV line of the strongest quake. */
     static Serde<Swarm> serde() {
         return Serdes.serdeFrom(
-                (topic, swarm) -> (swarm.quakes + (swarm.strongest == null ? "" : SEPARATOR + swarm.strongest.line()))
+                (_, swarm) -> (swarm.quakes + (swarm.strongest == null ? "" : SEPARATOR + swarm.strongest.line()))
                         .getBytes(UTF_8),
-                (topic, bytes) -> ofText(new String(bytes, UTF_8)));
+                (_, bytes) -> ofText(new String(bytes, UTF_8)));
     }
 
     private static Swarm ofText(String text) {

@@ -26,7 +26,7 @@ final class WordCountTopology {
 
     /** A data directory from an earlier version may hold records with the word as their value. Each counts once. */
     static final Serde<Long> PARTIAL_COUNT = Serdes.serdeFrom(
-            new LongSerializer(), (topic, bytes) -> Words.isLetter(bytes[0]) ? 1L : Longs.fromByteArray(bytes));
+            new LongSerializer(), (_, bytes) -> Words.isLetter(bytes[0]) ? 1L : Longs.fromByteArray(bytes));
 
     private WordCountTopology() {}
 

@@ -16,7 +16,7 @@ public interface AggregateStep<K, V, A> {
 
     /** Returns the step of {@code count}. */
     static <K, V> AggregateStep<K, V, Long> counting() {
-        return new Counting<>(value -> 1);
+        return new Counting<>(_ -> 1);
     }
 
     /**
@@ -48,7 +48,7 @@ public interface AggregateStep<K, V, A> {
 
     /** Returns a step that reduces, using the first value as the initial aggregate. */
     static <K, V> AggregateStep<K, V, V> adding(Reducer<V> adder) {
-        return (key, value, aggregate) -> aggregate == null ? value : adder.apply(aggregate, value);
+        return (_, value, aggregate) -> aggregate == null ? value : adder.apply(aggregate, value);
     }
 
     /** Returns a step that calls the subtractor only if there is an aggregate. */
@@ -58,6 +58,6 @@ public interface AggregateStep<K, V, A> {
 
     /** Returns a step that calls the subtractor only if there is an aggregate. */
     static <K, V> AggregateStep<K, V, V> subtracting(Reducer<V> subtractor) {
-        return (key, value, aggregate) -> aggregate == null ? null : subtractor.apply(aggregate, value);
+        return (_, value, aggregate) -> aggregate == null ? null : subtractor.apply(aggregate, value);
     }
 }

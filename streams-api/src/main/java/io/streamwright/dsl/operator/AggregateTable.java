@@ -41,8 +41,8 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
 
     /** Returns the processor supplier for {@code KGroupedTable.count}. */
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<Long>> counting(TableRole role) {
-        AggregateStep<K, V, Long> adding = (key, value, count) -> count == null ? 1 : count + 1;
-        AggregateStep<K, V, Long> subtracting = (key, value, count) -> count == null ? null : count - 1;
+        AggregateStep<K, V, Long> adding = (_, _, count) -> count == null ? 1 : count + 1;
+        AggregateStep<K, V, Long> subtracting = (_, _, count) -> count == null ? null : count - 1;
         return () -> new AggregateTable<>(adding, subtracting, count -> count <= 0, role);
     }
 
@@ -58,7 +58,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
             TableRole role) {
         AggregateStep<K, V, A> adding = AggregateStep.adding(initializer, adder);
         AggregateStep<K, V, A> subtracting = AggregateStep.subtracting(subtractor);
-        return () -> new AggregateTable<>(adding, subtracting, any -> false, role);
+        return () -> new AggregateTable<>(adding, subtracting, _ -> false, role);
     }
 
     /**
@@ -70,7 +70,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
             Reducer<V> adder, Reducer<V> subtractor, TableRole role) {
         AggregateStep<K, V, V> adding = AggregateStep.adding(adder);
         AggregateStep<K, V, V> subtracting = AggregateStep.subtracting(subtractor);
-        return () -> new AggregateTable<>(adding, subtracting, any -> false, role);
+        return () -> new AggregateTable<>(adding, subtracting, _ -> false, role);
     }
 
     @Override

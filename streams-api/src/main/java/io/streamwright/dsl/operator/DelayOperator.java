@@ -44,7 +44,7 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
         return new TimerStore<>(
                 store,
                 delay.keySerde(),
-                new OperatorRows.Holding(OperatorRows.Kind.DELAYED, delay.valueSerde(), (key, payload) -> {
+                new OperatorRows.Holding(OperatorRows.Kind.DELAYED, delay.valueSerde(), (_, payload) -> {
                     ByteBuffer in = ByteBuffer.wrap(payload).position(Long.BYTES);
                     return Optional.ofNullable(FieldBytes.readBytes(in))
                             .map(value -> new OperatorRows.Held(value, FieldBytes.readHeaders(in)));

@@ -20,7 +20,9 @@ public record SinkValues(List<SinkDefinition<?, ?>> sinks) implements Deserializ
     public HeldData held(@Nullable Serde<?> keys) {
         return sinks.size() == 1
                 ? HeldData.of(
-                        RowKind.RECORDS, sinks.get(0).keySerde(), sinks.get(0).valueSerde())
+                        RowKind.RECORDS,
+                        sinks.getFirst().keySerde(),
+                        sinks.getFirst().valueSerde())
                 : new HeldData(
                         RowKind.SINKS,
                         sinks.stream()

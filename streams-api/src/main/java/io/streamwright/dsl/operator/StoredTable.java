@@ -82,7 +82,7 @@ public final class StoredTable<K, V> {
                 new RowExpiry<>(context, byTime(store), role.timeToLiveMs().getAsLong());
         StoredTable<K, V> table = new StoredTable<>(context, store, rows, updates, ttl);
         table.clock = Clocks.open(context, store.name(), OperatorClock.NONE, timeMs -> timeMs, table::timeAdvanced);
-        context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, time -> table.deleteExpiredRows());
+        context.schedule(EACH_STEP_OF_TIME, PunctuationType.STREAM_TIME, _ -> table.deleteExpiredRows());
         return table;
     }
 

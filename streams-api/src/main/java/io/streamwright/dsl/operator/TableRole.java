@@ -30,7 +30,7 @@ public record TableRole(
 
     /** Backs {@link io.streamwright.topology.TableOutlet#excludedFor}. */
     public interface Reach {
-        Reach EVERYWHERE = (writer, users) -> Set.of();
+        Reach EVERYWHERE = (_, _) -> Set.of();
 
         Set<String> excludedFor(Optional<String> writer, Set<String> users);
     }

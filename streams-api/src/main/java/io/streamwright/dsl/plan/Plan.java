@@ -142,7 +142,7 @@ public final class Plan {
                 new PriorityQueue<>(Comparator.comparingInt(PlanNode::turn).thenComparingInt(PlanNode::id));
         for (PlanNode node : nodes.values()) {
             node.parents()
-                    .forEach(parent -> children.computeIfAbsent(parent, id -> new ArrayList<>())
+                    .forEach(parent -> children.computeIfAbsent(parent, _ -> new ArrayList<>())
                             .add(node));
             if (node.parents().isEmpty()) {
                 ready.add(node);

@@ -96,7 +96,7 @@ public final class Rewriting {
                             .isPresent()
                     && aggregation.store().historyRetentionMs().isEmpty()
                     && aggregation.store().timeToLiveMs().isEmpty()
-                    && plan.node(node.parents().get(0)) instanceof Repartition repartition
+                    && plan.node(node.parents().getFirst()) instanceof Repartition repartition
                     && repartition.payload() == Repartition.Payload.STREAM
                     && plan.childrenOf(repartition.id()).equals(List.of(node))) {
                 nodes.put(repartition.id(), repartition.combined());

@@ -90,12 +90,12 @@ public record TableLookups(Plan plan, TableRoles roles) {
 
     private TableLookup<Object, Object> computed(TableNode table, Map<Integer, TableLookup<Object, Object>> built) {
         if (table instanceof TableTransform transform) {
-            return lookup(transform.parents().get(0), built)
+            return lookup(transform.parents().getFirst(), built)
                     .through(
                             roles.storeOf(table).isPresent() ? rowsOf(transform).forStoring() : rowsOf(transform));
         }
         if (table instanceof Suppression suppression) {
-            return lookup(suppression.parents().get(0), built)
+            return lookup(suppression.parents().getFirst(), built)
                     .unforwardedIn(suppression.rule().store());
         }
         if (table instanceof TableJoin join) {

@@ -197,7 +197,7 @@ public final class TableRoles {
     }
 
     private TableNode tableBefore(PlanNode node) {
-        if (plan.node(node.parents().get(0)) instanceof TableNode table) {
+        if (plan.node(node.parents().getFirst()) instanceof TableNode table) {
             return table;
         }
         throw new IllegalStateException(

@@ -30,7 +30,7 @@ public final class TableVersions {
             return store.get().historyRetentionMs();
         }
         return table instanceof TableTransform transform
-                ? historyRetentionMs(nodes, transform.parents().get(0))
+                ? historyRetentionMs(nodes, transform.parents().getFirst())
                 : OptionalLong.empty();
     }
 }

@@ -35,7 +35,7 @@ final class ApplicationOptions {
         id.ifPresent(given -> settings.put(StreamsConfig.APPLICATION_ID_CONFIG, given));
         settings.computeIfAbsent(
                 StreamsConfig.APPLICATION_ID_CONFIG,
-                any -> defaultId.orElseThrow(
+                _ -> defaultId.orElseThrow(
                         () -> new UsageException("specify --application-id, or a --config-file with application.id")));
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, log.address());
         removeClasses(settings);

@@ -69,7 +69,7 @@ final class CheckCommand implements Callable<Integer> {
             out.println("To grant a missing ACL, run kafka-acls.sh --add --allow-principal User:NAME with:");
             grants.forEach(grant -> out.println("  " + grant));
         }
-        return results.get(0).isRefused() ? 1 : 0;
+        return results.getFirst().isRefused() ? 1 : 0;
     }
 
     private void print(ClusterCheck.Result result) {

@@ -64,7 +64,7 @@ final class DeadLettersCommand {
                 deadLetter.status() == DeadLetter.Status.WAITING && deadLetter.mayHaveEffects()
                         ? "the record may have left effects"
                         : deadLetter.status().reason());
-        return Stream.concat(cells, serdes.valueClass.stream().map(any -> show(deadLetter, serdes, false)))
+        return Stream.concat(cells, serdes.valueClass.stream().map(_ -> show(deadLetter, serdes, false)))
                 .map(cell -> cell.isEmpty() ? "-" : CharMatcher.javaIsoControl().collapseFrom(cell, ' '))
                 .collect(Collectors.joining("\t"));
     }

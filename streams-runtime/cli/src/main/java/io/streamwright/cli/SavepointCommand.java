@@ -196,7 +196,7 @@ final class SavepointCommand {
         edit(
                 directory,
                 output,
-                (savepoint, edit) -> serdes.of(true)
+                (_, edit) -> serdes.of(true)
                         .map(serde -> edit.eraseIf(
                                 serde.deserializer(),
                                 stored -> ObjectText.of(stored).equals(key)))

@@ -36,7 +36,7 @@ final class SerdeOptions {
     private final Map<Boolean, Serde<Object>> loaded = new HashMap<>();
 
     Optional<Serde<Object>> of(boolean isKey) {
-        return (isKey ? keyClass : valueClass).map(name -> loaded.computeIfAbsent(isKey, any -> load(name, isKey)));
+        return (isKey ? keyClass : valueClass).map(name -> loaded.computeIfAbsent(isKey, _ -> load(name, isKey)));
     }
 
     /**
@@ -68,7 +68,7 @@ final class SerdeOptions {
                     "cannot create " + name + " (" + e
                             + "). It needs a public constructor without parameters. Add its jars as in: java -cp 'streamwright.jar:lib/*' io.streamwright.cli.Streamwright");
         }
-        Serializer<Object> missing = (topic, data) -> {
+        Serializer<Object> missing = (_, _) -> {
             throw new UsageException(name + " only reads; name a Serde");
         };
         if (!(instance instanceof Serde || instance instanceof Deserializer)) {

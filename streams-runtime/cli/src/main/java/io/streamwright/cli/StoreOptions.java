@@ -106,7 +106,7 @@ final class StoreOptions {
     private Serde<String> warningOfNumbers(String part, Consumer<String> warnings) {
         var hasWarned = new AtomicBoolean();
         return Serdes.serdeFrom(
-                (topic, text) -> {
+                (_, text) -> {
                     if (Numbers.isNumber(text) && !hasWarned.getAndSet(true)) {
                         warnings.accept(
                                 "the " + part + " " + text + " is stored as text, because the types of store " + name
@@ -136,8 +136,7 @@ final class StoreOptions {
 
     static Serde<String> serde(DataType type) {
         return Serdes.serdeFrom(
-                (topic, text) -> type.parse(text),
-                (topic, bytes) ->
-                        type == DataType.AUTO ? DataType.withoutDoubt(bytes) : String.valueOf(type.read(bytes)));
+                (_, text) -> type.parse(text),
+                (_, bytes) -> type == DataType.AUTO ? DataType.withoutDoubt(bytes) : String.valueOf(type.read(bytes)));
     }
 }

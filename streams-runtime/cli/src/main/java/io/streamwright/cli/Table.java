@@ -26,7 +26,7 @@ final class Table {
     }
 
     void print(PrintStream out) {
-        String format = IntStream.range(0, rows.get(0).size())
+        String format = IntStream.range(0, rows.getFirst().size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
                         .max()

@@ -118,7 +118,7 @@ final class Admission {
         if (hosts.size() != 1 || target.getRawAuthority() != null) {
             throw new HttpError(400, "a request needs a path and one Host header");
         }
-        if (hostOf(hosts.get(0)).filter(this::isOwn).isEmpty()) {
+        if (hostOf(hosts.getFirst()).filter(this::isOwn).isEmpty()) {
             throw new HttpError(
                     403,
                     "the Host header names another server; if it is this one, add the name to "

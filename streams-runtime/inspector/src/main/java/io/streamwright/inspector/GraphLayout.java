@@ -65,7 +65,7 @@ final class GraphLayout {
 
     /** Connects two boxes, unless they are connected in this direction already. */
     void addEdge(String from, String to) {
-        edges.computeIfAbsent(new Ends(from, to), ends -> ElkGraphUtil.createSimpleEdge(box(from), box(to)));
+        edges.computeIfAbsent(new Ends(from, to), _ -> ElkGraphUtil.createSimpleEdge(box(from), box(to)));
     }
 
     /** Computes the layout, and returns the bounds of the whole graph. */
@@ -81,7 +81,7 @@ final class GraphLayout {
     List<Edge> edges() {
         List<Edge> routed = new ArrayList<>();
         edges.forEach((ends, edge) -> {
-            ElkEdgeSection line = edge.getSections().get(0);
+            ElkEdgeSection line = edge.getSections().getFirst();
             List<Point> points = new ArrayList<>();
             points.add(new Point(line.getStartX(), line.getStartY()));
             line.getBendPoints().forEach(bend -> points.add(new Point(bend.getX(), bend.getY())));

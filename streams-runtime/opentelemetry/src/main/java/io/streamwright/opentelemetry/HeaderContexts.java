@@ -22,7 +22,7 @@ record HeaderContexts(TextMapPropagator propagator) implements TextMapGetter<Hea
     Header[] write(Context context) {
         Headers headers = new RecordHeaders();
         propagator.inject(
-                context, headers, (any, key, value) -> headers.remove(key).add(key, value.getBytes(UTF_8)));
+                context, headers, (_, key, value) -> headers.remove(key).add(key, value.getBytes(UTF_8)));
         return headers.toArray();
     }
 

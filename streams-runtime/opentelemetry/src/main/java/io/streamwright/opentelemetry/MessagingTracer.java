@@ -74,7 +74,7 @@ final class MessagingTracer implements Tracer {
         for (Header[] other : causes.subList(1, causes.size())) {
             span.addLink(fromContext(contexts.read(other)).getSpanContext());
         }
-        return new StartedSpan(name, span, contexts.read(causes.get(0)), contexts);
+        return new StartedSpan(name, span, contexts.read(causes.getFirst()), contexts);
     }
 
     private SpanBuilder builder(TaskId task, String name) {

@@ -179,7 +179,7 @@ public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) imp
     /** Returns the topic that the application writes now for one of its outputs. */
     public String writtenFor(String output, StreamsConfig config) {
         return ShadowTopics.of(config)
-                .filter(names -> !readImage().isLive())
+                .filter(_ -> !readImage().isLive())
                 .map(names -> names.copyOf(output))
                 .orElse(output);
     }
@@ -188,7 +188,7 @@ public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) imp
     public Set<String> sideOutputs(StreamsConfig config) {
         Set<String> configured = RecordedTopics.outputsIn(config);
         return ShadowTopics.of(config)
-                .filter(names -> deploymentTopic().readIfAllowed().isLive())
+                .filter(_ -> deploymentTopic().readIfAllowed().isLive())
                 .map(names -> configured.stream().map(names::declaredName).collect(Collectors.toSet()))
                 .orElse(configured);
     }
@@ -209,7 +209,7 @@ public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) imp
         DeploymentImage image = checked(deploymentTopic().readIfAllowed());
         image.drain()
                 .flatMap(Entry.Drain::cut)
-                .filter(cut -> image.retirement().isEmpty())
+                .filter(_ -> image.retirement().isEmpty())
                 .ifPresent(cut -> {
                     throw new InvalidConfigurationException("the switch to application " + cut.shadow()
                             + " is unfinished. Wait for it, or run streamwright switch again, or with --cancel");

@@ -286,7 +286,7 @@ public final class History {
 
     /** Returns whether the state has gone back to a savepoint before a position. */
     public boolean isUndone(long position) {
-        return isUndone(position, rewind -> false);
+        return isUndone(position, _ -> false);
     }
 
     /** Walks back from the present. A rewind can itself be undone, by the restore of a savepoint from before it. */

@@ -135,10 +135,7 @@ public final class InputCheck {
         return !ends.equals(application.log().topics().endOffsets(from.keySet()))
                 || from.entrySet().stream()
                         .anyMatch(start -> hasRecord(
-                                start.getKey(),
-                                start.getValue(),
-                                requireNonNull(ends.get(start.getKey())),
-                                any -> true));
+                                start.getKey(), start.getValue(), requireNonNull(ends.get(start.getKey())), _ -> true));
     }
 
     /** The marker of a transaction takes an offset, so there is none where every offset has a record. */

@@ -89,7 +89,7 @@ public final class Preflight {
 
     /** Describes a topic, because a listing does not tell a hidden topic from a missing one. */
     public Presence presenceOf(String topic) {
-        return presences.computeIfAbsent(topic, any -> {
+        return presences.computeIfAbsent(topic, _ -> {
             try {
                 return topics.partitionCounts(Set.of(topic)).isEmpty() ? Presence.ABSENT : Presence.PRESENT;
             } catch (TopicAuthorizationException refused) {

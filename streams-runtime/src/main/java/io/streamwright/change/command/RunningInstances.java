@@ -54,7 +54,7 @@ public final class RunningInstances implements AutoCloseable {
                     throw new GroupMaxSizeReachedException(
                             "application " + application.id() + " cannot be " + participle
                                     + " while it runs on Kafka Streams, or another command holds its group: "
-                                    + name(any -> true)
+                                    + name(_ -> true)
                                     + ". Stop that first; after a crash, wait for the session timeout");
                 }
                 return;
@@ -62,7 +62,7 @@ public final class RunningInstances implements AutoCloseable {
                 if (time.monotonicMs() >= deadlineMs) {
                     throw new TimeoutException(
                             "application " + application.id() + " was not " + participle
-                                    + ", because its rebalance does not end. Check " + name(any -> true),
+                                    + ", because its rebalance does not end. Check " + name(_ -> true),
                             unknown);
                 }
                 time.sleepMs(POLL_MS);

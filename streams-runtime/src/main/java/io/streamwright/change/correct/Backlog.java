@@ -75,7 +75,7 @@ final class Backlog {
         for (TaskSpec task : layout.tasks()) {
             Maps.filterValues(task.inputs(), sources::contains)
                     .forEach((input, source) -> levels.computeIfAbsent(
-                                    Objects.requireNonNull(depths.get(source)), any -> new HashMap<>())
+                                    Objects.requireNonNull(depths.get(source)), _ -> new HashMap<>())
                             .put(input, task));
         }
     }

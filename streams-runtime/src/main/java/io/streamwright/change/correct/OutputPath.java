@@ -73,7 +73,7 @@ public record OutputPath(
                     .distinct()
                     .toList();
             Optional<Obstacle> ofTopic = obstacleAt(sink, topology, applicationId);
-            TableOperator stream = own.get(0);
+            TableOperator stream = own.getFirst();
             boolean hasPartitioner = sink.partitioner() != null
                     && sink.topic().filter(TopicRef::internal).isEmpty();
             return new OutputPath(
@@ -173,10 +173,10 @@ public record OutputPath(
     private static List<String> rowSteps(TableOperator stream, TopologyNode sink, Blueprint topology) {
         List<String> steps = new ArrayList<>(List.of(sink.name()));
         for (List<String> parents = sink.parents(); !parents.equals(List.of(stream.node())); ) {
-            if (parents.size() != 1 || !hasRowMethod(parents.get(0), topology)) {
+            if (parents.size() != 1 || !hasRowMethod(parents.getFirst(), topology)) {
                 return List.of();
             }
-            steps.add(0, parents.get(0));
+            steps.add(0, parents.getFirst());
             parents = Iterables.getOnlyElement(topology.nodes(parents)).parents();
         }
         return Collections.unmodifiableList(steps);
@@ -195,7 +195,7 @@ public record OutputPath(
 
     /** Returns the nodes that a row passes from behind the stream up to the sink, if the output can be mended. */
     List<String> rowSteps(Blueprint topology) {
-        return rowSteps(streams.get(0), Iterables.getOnlyElement(topology.nodes(Set.of(sink))), topology);
+        return rowSteps(streams.getFirst(), Iterables.getOnlyElement(topology.nodes(Set.of(sink))), topology);
     }
 
     /** Returns whether its keys are those of an aggregation that drops old windows. */

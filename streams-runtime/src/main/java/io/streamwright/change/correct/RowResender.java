@@ -71,7 +71,7 @@ final class RowResender implements AutoCloseable {
         this.toStream = Iterables.getOnlyElement(path.streams());
         this.suppressions =
                 path.tables().stream().filter(TableOperator::isBuffer).toList();
-        this.firstStep = steps.get(0);
+        this.firstStep = steps.getFirst();
         this.branches = access.definition().subTopology().nodes().stream()
                 .filter(node -> !Collections.disjoint(node.parents(), steps) && !steps.contains(node.name()))
                 .map(TopologyNode::name)
@@ -144,7 +144,7 @@ final class RowResender implements AutoCloseable {
 
     private @Nullable ValueAndTimestamp<Object> rowBefore(TableOperator operator, Object key) {
         return readers.computeIfAbsent(
-                        operator.node(), any -> operator.rows().orElseThrow().open(context))
+                        operator.node(), _ -> operator.rows().orElseThrow().open(context))
                 .find(key);
     }
 

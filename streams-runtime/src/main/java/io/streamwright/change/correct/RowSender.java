@@ -115,7 +115,7 @@ final class RowSender implements AutoCloseable {
         return isOnlyStore
                 && stale.formerHash()
                         .equals(OptionalLong.of(
-                                StaleKey.hashOf(rowIn(keyStores.get(0), key).serializedValue())));
+                                StaleKey.hashOf(rowIn(keyStores.getFirst(), key).serializedValue())));
     }
 
     private void send(Object key, StaleKey stale, long timestamp) {

@@ -44,7 +44,7 @@ final class TableScan implements AutoCloseable {
         this.request = request;
         this.task = task;
         this.opener = () -> new RowResender(request, path, topology, task);
-        this.keyStores = path.streams().get(0).rows().orElseThrow().keyStores();
+        this.keyStores = path.streams().getFirst().rows().orElseThrow().keyStores();
         this.estimatedKeys = keyStores.stream()
                 .mapToLong(new StoreAccess(task.context())::estimatedRows)
                 .sum();

@@ -61,7 +61,7 @@ record Comparison(
                 .verify(
                         facts.before(),
                         described.keySet(),
-                        declared.layout().inputPartitions(any -> true).keySet(),
+                        declared.layout().inputPartitions(_ -> true).keySet(),
                         facts.existing(),
                         report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));

@@ -60,7 +60,7 @@ final class GraphAnalysis {
             kinds.put(
                     table.node(),
                     table.isBuffer()
-                            ? parents.get(0)
+                            ? parents.getFirst()
                             : hash((table.isDerived() ? table.kind().name() : "") + parents));
         }
     }

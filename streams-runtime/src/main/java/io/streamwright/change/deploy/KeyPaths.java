@@ -108,7 +108,7 @@ final class KeyPaths {
 
     /** An operator that writes or looks up a store forwards the keys of that store's table. */
     private void connect(ProcessorNode processor, StoreNode store, int inputBytes) {
-        int bytes = storeBytes.computeIfAbsent(store.name(), any -> inputBytes);
+        int bytes = storeBytes.computeIfAbsent(store.name(), _ -> inputBytes);
         if (kindOf(store) == RowKind.CALLS || kindOf(store) == RowKind.DELAYED) {
             passed.put(processor.name(), store.name());
         } else if (!store.role().isForAllKeys()) {
@@ -175,7 +175,7 @@ final class KeyPaths {
                 .flatMap(source -> source.topics().stream()
                         .flatMap(read -> writers.get(read).stream())
                         .map(sink -> source.held(sink.keySerializer(), sink.valueSerializer())))
-                .reduce((earlier, last) -> last)
+                .reduce((_, last) -> last)
                 .orElseGet(() -> new HeldData(RowKind.TABLE, Map.of()));
     }
 

@@ -154,7 +154,7 @@ final class LogFacts {
 
     /** Returns whether an input still begins at offset 0. */
     boolean hasAllRecords(String input) {
-        int count = layout.inputPartitions(any -> true).getOrDefault(input, 0);
+        int count = layout.inputPartitions(_ -> true).getOrDefault(input, 0);
         return topics.startOffsets(partitionsOf(input, count)).values().stream().allMatch(offset -> offset == 0);
     }
 

@@ -71,7 +71,7 @@ final class Matching {
                 .forEach(store -> pairs.put(store, store));
         boolean hasPaired = true;
         while (hasPaired) {
-            hasPaired = pairUnique((former, present) -> !commonOutputsOf(former).isEmpty())
+            hasPaired = pairUnique((former, _) -> !commonOutputsOf(former).isEmpty())
                     || pairUnique((former, present) -> former.isUnnamed() == present.isUnnamed()
                             && former.fits(present)
                             && !gainsOrLosesLookAlike(former));

@@ -54,7 +54,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
         if (found.isPresent()) {
             report.abandoned(name, found.get(), change);
         } else if (isHidden) {
-            report.hidden(name, store.topic(), kinds.get(0));
+            report.hidden(name, store.topic(), kinds.getFirst());
         }
     }
 
@@ -102,7 +102,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
     }
 
     boolean hasLiveRows(String changelog, RowKind kind) {
-        return hasLiveRows(changelog, kind, any -> true);
+        return hasLiveRows(changelog, kind, _ -> true);
     }
 
     /** Treats a value that is no work like a tombstone. */
@@ -142,7 +142,7 @@ record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions tr
                 .anyMatch(end -> {
                     OffsetAndMetadata read = committed.get(end.getKey());
                     return !CommittedScan.scan(
-                            log, end.getKey(), read == null ? 0 : read.offset(), end.getValue(), record -> false);
+                            log, end.getKey(), read == null ? 0 : read.offset(), end.getValue(), _ -> false);
                 });
     }
 

@@ -56,7 +56,7 @@ public final class Readings {
 
     /** Adds facts until the topic has {@code limit}, since each key of a map looks like a field. */
     synchronized void learn(String topic, Set<String> held, Set<String> refuted, int limit) {
-        Facts facts = byTopic.computeIfAbsent(topic, any -> new Facts(new HashSet<>(), new HashSet<>()));
+        Facts facts = byTopic.computeIfAbsent(topic, _ -> new Facts(new HashSet<>(), new HashSet<>()));
         boolean isNew = facts.refuted.addAll(refuted);
         for (String fact : held) {
             isNew |= facts.held.size() < limit && facts.held.add(fact);

@@ -67,7 +67,7 @@ public final class RecordedIds {
      * repeated after a retriable error.
      */
     public void assignAround(Runnable creation, TaskLayout layout, StreamsConfig config, Clock clock) {
-        Set<String> topics = new TreeSet<>(layout.inputPartitions(any -> true).keySet());
+        Set<String> topics = new TreeSet<>(layout.inputPartitions(_ -> true).keySet());
         layout.internalTopics().forEach(topic -> topics.add(topic.name()));
         if (serviceHasIds(topics)) {
             creation.run();

@@ -118,7 +118,7 @@ final class RowSample {
             return List.copyOf(rows);
         }
         Map<Integer, Map<Integer, byte[]>> stores = new TreeMap<>();
-        rows.forEach(row -> stores.computeIfAbsent(row.partition, any -> new HashMap<>())
+        rows.forEach(row -> stores.computeIfAbsent(row.partition, _ -> new HashMap<>())
                 .put(Ints.fromByteArray(requireNonNull(row.record.key())), requireNonNull(row.record.value())));
         return stores.entrySet().stream()
                 .flatMap(store ->

@@ -152,7 +152,7 @@ final class SerdeCheck {
             boolean exists,
             DeploymentReport report) {
         // A record that cannot be read may be the only one, and goes to the deserialization handler.
-        var place = new Place(topic, data, false, before, side -> false);
+        var place = new Place(topic, data, false, before, _ -> false);
         Sampled found = place.sample(
                 exists,
                 () -> place.read(
@@ -272,7 +272,7 @@ final class SerdeCheck {
             this.accepted = new HashSet<>(old.accepted().orElse(Set.of()));
             data.parts().forEach((part, serdes) -> {
                 Serde<?> keys = serdes.keys() == null
-                        ? defaultKeys.computeIfAbsent(topic, any -> config.defaultKeySerde())
+                        ? defaultKeys.computeIfAbsent(topic, _ -> config.defaultKeySerde())
                         : serdes.keys();
                 int window = keys == null ? 0 : WindowSuffix.of(keys.serializer());
                 windowBytes.put(RecordedSerdes.windowField(kind == RowKind.SINKS ? part : HeldData.WHOLE), window);
@@ -286,7 +286,7 @@ final class SerdeCheck {
                 add(window == 0 ? keys : null, true, part, format.keyTopic(applicationId, topic, part));
                 add(
                         serdes.values() == null
-                                ? defaultValues.computeIfAbsent(topic, any -> config.defaultValueSerde())
+                                ? defaultValues.computeIfAbsent(topic, _ -> config.defaultValueSerde())
                                 : serdes.values(),
                         false,
                         part,
@@ -313,7 +313,7 @@ final class SerdeCheck {
         Sampled sample(boolean exists, Supplier<Sampled> reading) {
             boolean isUnchanged = !types.containsValue("") && (old.accepted().isEmpty() || types.equals(old.types()));
             return exists && (windowedKeys != null || (!isUnchanged && !sides.isEmpty()))
-                    ? sampled.computeIfAbsent(topic, any -> reading.get())
+                    ? sampled.computeIfAbsent(topic, _ -> reading.get())
                     : read(List.of());
         }
 

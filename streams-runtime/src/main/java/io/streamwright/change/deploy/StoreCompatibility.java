@@ -35,8 +35,8 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                     : missingRows(store, now);
         }
         return changedShape(before, now)
-                .or(() -> changedOwner(before, now).filter(any -> inheritsRows))
-                .or(() -> changedPartitions(before, now).filter(any -> !before.isOrphaned() || facts.mayHaveRows(now)))
+                .or(() -> changedOwner(before, now).filter(_ -> inheritsRows))
+                .or(() -> changedPartitions(before, now).filter(_ -> !before.isOrphaned() || facts.mayHaveRows(now)))
                 .or(() -> changedTopic(before, now));
     }
 
@@ -87,7 +87,7 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
                 && !Collections.disjoint(
                         before.sources(),
-                        declared.layout().inputPartitions(any -> true).keySet());
+                        declared.layout().inputPartitions(_ -> true).keySet());
         return hasMoved
                 ? Optional.of("its generated name belonged to an operator on " + before.sources()
                         + " and now belongs to one on " + now.sources()

@@ -157,7 +157,7 @@ final class StoredKeys<K> {
     private Optional<Change> changeOfPartition(WrittenKey written, Object key, byte[] bytes, int partitions) {
         int partition = KeyPartitioner.partition(bytes, partitions);
         return equalTo(written, key)
-                .filter(any -> byContent.get(ObjectFields.of(key).content().orElseThrow()).stream()
+                .filter(_ -> byContent.get(ObjectFields.of(key).content().orElseThrow()).stream()
                         .noneMatch(stored -> stored.partition == partition))
                 .map(stored -> new Change(
                         "sends a stored key to another partition", describe(bytes, stored.bytes.get()).isOfId));

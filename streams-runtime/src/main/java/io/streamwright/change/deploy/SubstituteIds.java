@@ -46,6 +46,6 @@ public final class SubstituteIds {
             ids = new HashMap<>(recorded.read());
             idsOfMember = member;
         }
-        return ids.computeIfAbsent(topic, any -> SubstituteId.TEMPORARY.draw());
+        return ids.computeIfAbsent(topic, _ -> SubstituteId.TEMPORARY.draw());
     }
 }

@@ -83,7 +83,7 @@ record UnusedTopics(Declaration declared, LogFacts facts, PendingWorkCheck pendi
                 && !facts.committed().isEmpty()
                 && !facts.existing()
                         .containsAll(
-                                declared.layout().inputPartitions(any -> true).keySet());
+                                declared.layout().inputPartitions(_ -> true).keySet());
     }
 
     /** Refuses to abandon results that are committed to a sink's topic. A topic without offsets may be another application's. */

@@ -60,7 +60,7 @@ final class FillRouter implements Router {
     // The state of the fill.
     private Set<String> closed = Set.of();
     private @Nullable Stage stage;
-    private Predicate<Object> isSent = key -> false;
+    private Predicate<Object> isSent = _ -> false;
 
     // The state of the record that is being delivered.
     private @Nullable Route route;
@@ -94,7 +94,7 @@ final class FillRouter implements Router {
                             .computeIfAbsent(
                                     TopicRef.internal(topic)
                                             .resolve(task.environment().applicationId()),
-                                    any -> new HashSet<>())
+                                    _ -> new HashSet<>())
                             .addAll(plan.targets().contains(table) ? Set.of(reader) : Set.of()));
             if (table.store().filter(racingStores::contains).isPresent() && own.contains(table.node())) {
                 racing.add(table.node());
@@ -145,7 +145,7 @@ final class FillRouter implements Router {
      */
     void await(List<Stage> left, Predicate<Object> isSentByFirst) {
         closed = left.stream().flatMap(next -> next.gate().stream()).collect(Collectors.toSet());
-        stage = left.isEmpty() ? null : left.get(0);
+        stage = left.isEmpty() ? null : left.getFirst();
         isSent = isSentByFirst;
         lookups.ifPresent(watch -> watch.await(left));
         install(!left.isEmpty()
@@ -285,7 +285,7 @@ final class FillRouter implements Router {
         lacksOldRow = true;
         try {
             process.accept(update);
-            store.ifPresent(any -> nodes.flushCache(node));
+            store.ifPresent(_ -> nodes.flushCache(node));
             if (store.map(rows -> !rows.lists(key)).orElse(deliveries == before)) {
                 nodes.forward(node, new Record<>(key, new Change<>(null, null), update.timestamp(), update.headers()));
             }

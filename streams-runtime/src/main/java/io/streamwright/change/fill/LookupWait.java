@@ -100,7 +100,7 @@ public final class LookupWait {
 
     /** Joins of tables look rows up too, but the late rows correct their results. */
     private List<String> lookupsOf(String store) {
-        return topology.tables().ofStore(store).map(any -> topology.stores().get(store)).stream()
+        return topology.tables().ofStore(store).map(_ -> topology.stores().get(store)).stream()
                 .flatMap(node -> topology.nodes(node.processors()).stream())
                 .filter(user -> isUserCode(user) || joinsStream(user) || transformsWith(user, store))
                 .map(TopologyNode::name)

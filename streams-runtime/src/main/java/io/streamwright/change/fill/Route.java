@@ -54,7 +54,7 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy,
                 continue;
             }
             TableOperator end =
-                    table.kind() == Kind.SUBSCRIPTIONS ? tables.behind(table).get(0) : table;
+                    table.kind() == Kind.SUBSCRIPTIONS ? tables.behind(table).getFirst() : table;
             subscribesAnew |= table.kind() == Kind.SUBSCRIPTIONS;
             nodes.addAll(flow.to(Set.of(end.node())));
             mutedBy.put(end.node(), quiet ? streamsOf(end, tables) : Set.of());

@@ -44,7 +44,7 @@ final class StageRun implements AutoCloseable {
         this.ageLimit = ageLimits.behind(stage.node());
         this.isQuiet = plan.isQuiet(stage.table());
         this.sendsStoredRows = stage.action() == Stage.Action.SEND
-                && plan.tables().parentsOf(stage.table()).get(0).store().equals(Optional.of(stage.keyStore()));
+                && plan.tables().parentsOf(stage.table()).getFirst().store().equals(Optional.of(stage.keyStore()));
         this.countReaders =
                 stage.action() == Stage.Action.CLEAR ? plan.countReadersOf(stage.table()) : Optional.empty();
         this.stores = stores;

@@ -77,7 +77,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
                                 areNotedIn(described) && described.sources().equals(store.sources()))
                         .findFirst()
                         .map(InputReaders::notedIn)
-                        .orElseGet(() -> Maps.toMap(store.sources(), any -> InputUse.RECORDS))
+                        .orElseGet(() -> Maps.toMap(store.sources(), _ -> InputUse.RECORDS))
                         .forEach((input, use) -> uses.put(input, name, use)));
         return new InputReaders(ImmutableTable.copyOf(uses));
     }

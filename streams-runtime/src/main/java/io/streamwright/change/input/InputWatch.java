@@ -131,7 +131,7 @@ public final class InputWatch implements GapChecks {
             warnIfUnprotected(gap, policy);
         } else if (!ignoredTopics.contains(gap.partition().topic())
                 && waiting.merge(reader, gap, EARLIER).equals(gap)) {
-            pending.compute(reader, (any, first) -> first == null ? waiting.get(reader) : EARLIER.apply(first, gap));
+            pending.compute(reader, (_, first) -> first == null ? waiting.get(reader) : EARLIER.apply(first, gap));
             poll();
         }
     }
@@ -206,7 +206,7 @@ public final class InputWatch implements GapChecks {
             return;
         }
         CompletableFuture.completedFuture(true)
-                .thenRunAsync(() -> checkTopicsOf(any -> true), background)
+                .thenRunAsync(() -> checkTopicsOf(_ -> true), background)
                 .orTimeout(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     LOG.debug("the last check for lost records has not finished", failure);
@@ -270,7 +270,7 @@ public final class InputWatch implements GapChecks {
                 }
                 inCheck.remove(reader);
                 checked.put(reader, policy);
-                pending.compute(reader, (any, done) -> waiting.get(reader));
+                pending.compute(reader, (_, _) -> waiting.get(reader));
             });
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.debug("topic {} is checked for lost records later", topic, failure);

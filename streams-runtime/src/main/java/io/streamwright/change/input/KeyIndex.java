@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** Numbers a set of keys, in eight bytes of heap each. Keys with the same 64-bit hash count as one. Immutable. */
 public final class KeyIndex {
-    public static final KeyIndex EMPTY = new KeyIndex(0, visitor -> {});
+    public static final KeyIndex EMPTY = new KeyIndex(0, _ -> {});
 
     private final long[] hashes;
     private final int size;

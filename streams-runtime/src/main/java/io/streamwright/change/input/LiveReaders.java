@@ -41,7 +41,7 @@ public final class LiveReaders {
     /** Returns the inputs on which no store and no table depends. */
     public Set<String> inputsWithoutState() {
         return Set.copyOf(Sets.difference(
-                layout.inputPartitions(any -> true).keySet(),
+                layout.inputPartitions(_ -> true).keySet(),
                 Sets.union(readers.uses().rowKeySet(), inputsOfTables)));
     }
 

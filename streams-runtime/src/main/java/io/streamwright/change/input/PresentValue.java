@@ -81,14 +81,14 @@ public enum PresentValue {
                     new TreeSet<>(Maps.filterKeys(byNode, upstream::contains).values());
             Optional.ofNullable(inherited.get(name)).ifPresent(old -> values.addAll(notedIn(old)));
             if (!values.isEmpty() && store.role().kind() != RowKind.CALLS) { // no call is pending at a cut
-                records.computeIfPresent(name, (any, described) -> described.noting(NOTE, values));
+                records.computeIfPresent(name, (_, described) -> described.noting(NOTE, values));
             }
         }
     }
 
     private static Optional<PresentValue> readBy(TopologyNode node, TableJoins joins) {
         if (node instanceof SourceNode source) {
-            return source.pattern().map(any -> PATTERN);
+            return source.pattern().map(_ -> PATTERN);
         }
         if (node instanceof ProcessorNode processor
                 && processor.work().delay().equals(Optional.of(DelaysRecords.Cause.CALL))) {
@@ -97,6 +97,6 @@ public enum PresentValue {
         return joins.waits().stream()
                 .filter(pair -> pair.loadsFirst() && joins.tableSources().containsEntry(node.name(), pair.table()))
                 .findAny()
-                .map(any -> LOAD_FIRST);
+                .map(_ -> LOAD_FIRST);
     }
 }

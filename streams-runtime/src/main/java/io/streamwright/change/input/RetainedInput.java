@@ -80,7 +80,7 @@ public final class RetainedInput {
      */
     public record State(long ageMs, Function<TopicPartition, List<Supplier<KeyIndex>>> keys) {
         /** Stores without rows, before records of any age. */
-        public static final State EMPTY = new State(Long.MAX_VALUE, any -> List.of(() -> KeyIndex.EMPTY));
+        public static final State EMPTY = new State(Long.MAX_VALUE, _ -> List.of(() -> KeyIndex.EMPTY));
     }
 
     /** Which keys of a table have no record in the input, from the best finding to the worst. */
@@ -114,7 +114,7 @@ public final class RetainedInput {
     }
 
     public static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
-        return from(log, Map.of(partition, offset)).get(0);
+        return from(log, Map.of(partition, offset)).getFirst();
     }
 
     /** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
@@ -330,7 +330,7 @@ public final class RetainedInput {
     }
 
     private boolean hasRecordIn(long from, long to) {
-        return !scan(from, to, any -> false);
+        return !scan(from, to, _ -> false);
     }
 
     /** Returns whether the cleaner may have met a record at or behind an offset: one that is still there, or a tombstone that is not. */

@@ -48,7 +48,7 @@ public final class DigestTable {
     DigestTable(long maxHeapBytes, Path directory) {
         this.maxHeapBytes = maxHeapBytes;
         this.directory = directory;
-        Arrays.setAll(shards, any -> LongBuffer.allocate(FIRST_SLOTS * SLOT_LONGS));
+        Arrays.setAll(shards, _ -> LongBuffer.allocate(FIRST_SLOTS * SLOT_LONGS));
     }
 
     public OptionalLong get(HashCode key) {

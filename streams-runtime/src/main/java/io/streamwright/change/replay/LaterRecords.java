@@ -117,7 +117,7 @@ public final class LaterRecords {
                     gone,
                     (record, replay) -> objections.compute(
                             replay.id(),
-                            (id, earlier) -> Arrays.equals(
+                            (_, _) -> Arrays.equals(
                                             record.value(), replay.record().value())
                                     ? null
                                     : ReplayState.SUPERSEDED));

@@ -68,8 +68,7 @@ public record Replay(
         byte[] value = serde.serializer()
                 .serialize(
                         source.topic(),
-                        old.moved(
-                                former -> partition.applyAsInt(old.primaryKey().get())));
+                        old.moved(_ -> partition.applyAsInt(old.primaryKey().get())));
         return with(new LogRecord(record.offset(), record.timestamp(), record.key(), value, record.headers()));
     }
 

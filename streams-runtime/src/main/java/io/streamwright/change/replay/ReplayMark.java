@@ -22,7 +22,7 @@ record ReplayMark(String id, long lastEdit, String aggregations) {
                 .map(Header::value)
                 .map(value -> Splitter.on(' ').splitToList(new String(value, UTF_8)))
                 .map(fields -> new ReplayMark(
-                        fields.get(0),
+                        fields.getFirst(),
                         Objects.requireNonNullElse(Longs.tryParse(Iterables.get(fields, 1, "")), 0L),
                         Iterables.get(fields, 2, "")));
     }

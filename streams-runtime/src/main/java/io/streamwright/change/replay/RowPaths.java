@@ -159,11 +159,11 @@ final class RowPaths {
             if (!isGate(name)
                     && (isTable(name) || isOfUser(name))
                     && !storesOf(name).isEmpty()) {
-                for (String gate : behind(name, any -> false)) {
+                for (String gate : behind(name, _ -> false)) {
                     if (way.contains(gate) && isGate(gate)) {
                         stores.addAll(storesOf(name));
                         reached.add(gate);
-                        reached.addAll(behind(gate, any -> false));
+                        reached.addAll(behind(gate, _ -> false));
                     }
                 }
             }
@@ -203,7 +203,7 @@ final class RowPaths {
     List<String> statefulBehind(String start) {
         return stateful.computeIfAbsent(
                 start,
-                any -> behind(start, this::isTable).stream()
+                _ -> behind(start, this::isTable).stream()
                         .filter(name -> isTable(name)
                                 ? requireNonNull(topology.tables().ofNode(name)).kind() == Kind.OF_STREAM
                                 : !keepers.contains(name) && isOfUser(name))
@@ -234,7 +234,7 @@ final class RowPaths {
     /** Returns the stores in which a node's records can have other keys: those behind a topic, and those of the user's processors. */
     List<String> rekeyedBehind(String start) {
         Set<String> local = Set.copyOf(behind(start, name -> node(name) instanceof SinkNode));
-        return behind(start, any -> false).stream()
+        return behind(start, _ -> false).stream()
                 .filter(name -> !local.contains(name) || isOfUser(name))
                 .flatMap(name -> storesOf(name).stream())
                 .distinct()

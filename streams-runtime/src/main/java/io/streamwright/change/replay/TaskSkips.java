@@ -148,7 +148,7 @@ final class TaskSkips implements SkipImpact {
         } else {
             reportOutdated(lack.awaiting);
             stoppedAt
-                    .filter(any -> !at.isDerived())
+                    .filter(_ -> !at.isDerived())
                     .ifPresent(node -> reportOutdated(storesOf(feed.updates().derivedFrom(node))));
         }
     }

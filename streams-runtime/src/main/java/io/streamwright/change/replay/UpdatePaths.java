@@ -59,7 +59,7 @@ final class UpdatePaths {
     List<String> outputsFrom(String node) {
         return outputs.computeIfAbsent(
                 node,
-                any -> topology.outputsOf(flow.from(
+                _ -> topology.outputsOf(flow.from(
                         node,
                         next -> !(storesDerivedRows(tables.ofNode(next))
                                 && reachedFrom(node).contains(next)))));
@@ -67,7 +67,7 @@ final class UpdatePaths {
 
     /** Returns the stores of all kinds that a node and those behind it use, in the order of their names. */
     List<String> storesBehind(String node) {
-        return stores.computeIfAbsent(node, any -> {
+        return stores.computeIfAbsent(node, _ -> {
             Set<String> behind = flow.from(node);
             return topology.stores().values().stream()
                     .filter(store -> !Collections.disjoint(behind, store.processors()))
@@ -80,7 +80,7 @@ final class UpdatePaths {
     private Set<String> reachedFrom(String node) {
         return reached.computeIfAbsent(
                 node,
-                any -> flow.from(node, next -> {
+                _ -> flow.from(node, next -> {
                     TableOperator table = tables.ofNode(next);
                     return table == null || table.isDerived();
                 }));

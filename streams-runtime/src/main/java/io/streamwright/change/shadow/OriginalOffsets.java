@@ -139,7 +139,7 @@ public final class OriginalOffsets implements SteppedLoop {
             passes = 0;
         }
         Map<TopicPartition, Long> ends = new HashMap<>(joinable);
-        inputsOf(any -> true)
+        inputsOf(_ -> true)
                 .filter(input -> isLimited.test(input.topic()))
                 .forEach(input -> ends.put(input, committed.getOrDefault(input, 0L)));
         if (!ends.equals(published)) {
@@ -181,7 +181,7 @@ public final class OriginalOffsets implements SteppedLoop {
 
     /** Includes the counterparts of the shadow's own, since their readers may not have committed yet. */
     private Set<TopicPartition> ownTopicsOfOriginal() {
-        Set<String> read = layout.get().inputPartitions(any -> true).keySet();
+        Set<String> read = layout.get().inputPartitions(_ -> true).keySet();
         return Stream.concat(
                         committed.keySet().stream()
                                 .filter(input -> isRepartition(input)
@@ -193,7 +193,7 @@ public final class OriginalOffsets implements SteppedLoop {
 
     private Set<TopicPartition> uncommittedCounterparts() {
 
-        Set<String> names = inputsOf(any -> true)
+        Set<String> names = inputsOf(_ -> true)
                 .filter(input -> isRepartition(input) && input.topic().startsWith(shadow + "-"))
                 .map(input ->
                         new TopicPartition(original + input.topic().substring(shadow.length()), input.partition()))

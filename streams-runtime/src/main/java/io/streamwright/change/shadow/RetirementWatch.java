@@ -28,7 +28,7 @@ final class RetirementWatch implements ImageFollower.Listener {
         this.onRetired = onRetired;
         this.movedMs = clock.monotonicMs();
         var unread = new DeploymentImage(original, DeploymentImage.Presence.UNLISTED, /* hasShadowMark= */ false);
-        this.follower = new ImageFollower(log, unread, (partition, end) -> {}, this, clock);
+        this.follower = new ImageFollower(log, unread, (_, _) -> {}, this, clock);
     }
 
     void step(long nowMs, boolean hasMoved) {
@@ -46,7 +46,7 @@ final class RetirementWatch implements ImageFollower.Listener {
     @Override
     public void onImage(DeploymentImage before, DeploymentImage image) {
         image.retirement()
-                .filter(any -> before.retirement().isEmpty() && !image.isRetiredFor(shadow))
+                .filter(_ -> before.retirement().isEmpty() && !image.isRetiredFor(shadow))
                 .ifPresent(retirement -> {
                     String finding = "Shadow " + shadow + " gets no more input, because " + image.applicationId()
                             + " is retired for " + retirement.successor() + ". Stop it, and run streamwright clear-up.";

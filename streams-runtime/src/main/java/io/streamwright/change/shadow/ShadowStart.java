@@ -175,7 +175,7 @@ public final class ShadowStart {
         if (!shared.isEmpty()) {
             throw refusal("both have the internal topics " + shared + ". Give the shadow another application.id");
         }
-        Set<String> inputs = layout.inputPartitions(any -> true).keySet();
+        Set<String> inputs = layout.inputPartitions(_ -> true).keySet();
         var next = new ShadowRecord(
                 original,
                 before.map(ShadowRecord::beginning)
@@ -196,7 +196,7 @@ public final class ShadowStart {
 
     /** Adds a loss that a running instance has found to the {@link ShadowRecord}, so that a switch asks about it. */
     public void recordLoss(InputLoss loss, long nowMs) {
-        ShadowRecord.read(log, names).filter(any -> loss.isLikely()).ifPresent(before -> {
+        ShadowRecord.read(log, names).filter(_ -> loss.isLikely()).ifPresent(before -> {
             var next = new ShadowRecord(
                     before.original(),
                     before.beginning().lacking(Set.of(loss.topic())),
@@ -239,7 +239,7 @@ public final class ShadowStart {
                 (input, start) -> Math.max(
                         start,
                         offsets.getOrDefault(input, new OffsetAndMetadata(0)).offset()));
-        Set<String> inputs = layout.inputPartitions(any -> true).keySet();
+        Set<String> inputs = layout.inputPartitions(_ -> true).keySet();
         for (TopicPartition read : offsets.keySet()) {
             var copy = new TopicPartition(names.copyOf(read.topic()), read.partition());
             if (inputs.contains(copy.topic()) && !offsets.containsKey(copy)) {
@@ -268,7 +268,7 @@ public final class ShadowStart {
                     .forEach(grown -> checkGrowth(
                             grown.topic(), number -> Iterables.get(grown.endOffsets(), number, 0L), starts));
             if (!areOfTasks(offsets)) {
-                grownUnderFormerIds(ofOriginal).forEach(topic -> checkGrowth(topic, any -> Long.MAX_VALUE, starts));
+                grownUnderFormerIds(ofOriginal).forEach(topic -> checkGrowth(topic, _ -> Long.MAX_VALUE, starts));
             }
         }
         Map<TopicPartition, Long> ends = new HashMap<>(
@@ -277,7 +277,7 @@ public final class ShadowStart {
                         left -> !left.hasStarted() && left.original().equals(original))
                 .map(ShadowRecord::beginning);
         // A reset may have followed the restore.
-        Optional<ShadowRecord.Beginning> continued = restored.filter(any -> areOfTasks(offsets));
+        Optional<ShadowRecord.Beginning> continued = restored.filter(_ -> areOfTasks(offsets));
         continued.ifPresent(saved -> ends.putAll(saved.endOffsets()));
         // Only a restore with the shadow's settings records that the state is the original's.
         boolean hasOtherState = restored.isEmpty() && areOfTasks(offsets);
@@ -320,7 +320,7 @@ public final class ShadowStart {
 
     /** Returns the inputs that the shadow does not write itself. */
     private Set<String> sharedInputs(TaskLayout layout) {
-        return Sets.difference(layout.inputPartitions(any -> true).keySet(), ShadowTopics.writtenFor(topology, config));
+        return Sets.difference(layout.inputPartitions(_ -> true).keySet(), ShadowTopics.writtenFor(topology, config));
     }
 
     /** A restore may not have had the former id's history. The stores' descriptions still name the rescaled inputs, but no offsets. */

@@ -48,7 +48,7 @@ final class BatchedLookup<V> {
             try {
                 calls.execute(() -> drain(request));
             } catch (RejectedExecutionException closed) {
-                drain(batch -> {
+                drain(_ -> {
                     throw closed;
                 });
             }
@@ -64,8 +64,8 @@ final class BatchedLookup<V> {
             results.put(
                     partition,
                     waitingByTopic
-                            .computeIfAbsent(partition.topic(), topic -> new HashMap<>())
-                            .computeIfAbsent(partition, any -> new CompletableFuture<>()));
+                            .computeIfAbsent(partition.topic(), _ -> new HashMap<>())
+                            .computeIfAbsent(partition, _ -> new CompletableFuture<>()));
         }
         int starts = Math.min(sendable().size() - sendableBefore, MAX_SENDERS - senders);
         senders += starts;

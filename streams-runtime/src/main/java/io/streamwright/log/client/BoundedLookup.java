@@ -66,7 +66,7 @@ public final class BoundedLookup<K, V> {
     private synchronized Request<V> request(K key) {
         long nowMs = clock.monotonicMs();
         requests.values().removeIf(request -> request.result().isDone() && nowMs - request.sentMs() > KEEP_MS);
-        return requests.computeIfAbsent(key, any -> new Request<>(nowMs, send(calls, () -> lookUp.apply(key))));
+        return requests.computeIfAbsent(key, _ -> new Request<>(nowMs, send(calls, () -> lookUp.apply(key))));
     }
 
     /** Starts a lookup, for a caller that bounds its wait itself. Cancelling its result omits a lookup that has not begun. */

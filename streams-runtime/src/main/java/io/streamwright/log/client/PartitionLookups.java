@@ -46,7 +46,7 @@ public final class PartitionLookups {
     private final Map<String, BatchedLookup<OffsetAndMetadata>> stableCommittedByGroup = new ConcurrentHashMap<>();
 
     public PartitionLookups(LogClient log) {
-        this(log, topic -> Uuid.ZERO_UUID);
+        this(log, _ -> Uuid.ZERO_UUID);
     }
 
     /** Creates lookups that get the ids of topics from a function if the log has none. The function may block. */
@@ -56,7 +56,7 @@ public final class PartitionLookups {
             Uuid id = log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID);
             return id.equals(Uuid.ZERO_UUID) ? substituteIds.apply(topic) : id;
         });
-        this.clusterIds = ofTopic(any -> log.clusterId());
+        this.clusterIds = ofTopic(_ -> log.clusterId());
         this.partitionCounts = ofTopic(topic -> log.topics()
                 .describe(topic)
                 .orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + topic + " does not exist"))
@@ -74,7 +74,7 @@ public final class PartitionLookups {
         return new BatchedLookup<>(log.blockingCalls(), partitions -> {
             CompletableFuture<V> value = CompletableFuture.completedFuture(
                     property.apply(partitions.iterator().next().topic()));
-            return Maps.toMap(partitions, partition -> value);
+            return Maps.toMap(partitions, _ -> value);
         });
     }
 
@@ -113,7 +113,7 @@ public final class PartitionLookups {
             Collection<TopicPartition> partitions, OffsetQuery query) {
         return offsets.computeIfAbsent(
                         query,
-                        any -> new BatchedLookup<>(
+                        _ -> new BatchedLookup<>(
                                 log.blockingCalls(), batch -> log.topics().requestOffsets(batch, query)))
                 .get(partitions);
     }
@@ -142,7 +142,7 @@ public final class PartitionLookups {
         return only(offsetsByAge
                 .computeIfAbsent(
                         age,
-                        any -> new BatchedLookup<>(
+                        _ -> new BatchedLookup<>(
                                 log.blockingCalls(),
                                 batch -> log.topics()
                                         .requestOffsets(
@@ -154,7 +154,7 @@ public final class PartitionLookups {
     public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> lastCommitted(
             String groupId, Collection<TopicPartition> partitions) {
         return lastCommittedByGroup
-                .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().lastCommittedOffsets(groupId)))
+                .computeIfAbsent(groupId, _ -> ofGroup(_ -> log.topics().lastCommittedOffsets(groupId)))
                 .get(partitions);
     }
 
@@ -162,7 +162,7 @@ public final class PartitionLookups {
     public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> stableCommitted(
             String groupId, Collection<TopicPartition> partitions) {
         return stableCommittedByGroup
-                .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().committedOffsets(groupId, batch)))
+                .computeIfAbsent(groupId, _ -> ofGroup(batch -> log.topics().committedOffsets(groupId, batch)))
                 .get(partitions);
     }
 
@@ -189,7 +189,7 @@ public final class PartitionLookups {
             var byTopic =
                     Multimaps.index(partitions, TopicPartition::topic).asMap().values();
             if (byTopic.size() == 1) {
-                return Maps.toMap(partitions, partition -> CompletableFuture.failedFuture(e));
+                return Maps.toMap(partitions, _ -> CompletableFuture.failedFuture(e));
             }
             Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
             byTopic.forEach(ofTopic -> results.putAll(request(topics, ofTopic, query)));
@@ -200,7 +200,7 @@ public final class PartitionLookups {
     /** Combines the results of several partitions, once all are complete. Fails if any has failed. */
     public static <V> CompletableFuture<Map<TopicPartition, V>> all(Map<TopicPartition, CompletableFuture<V>> results) {
         return CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new HashMap<>(Maps.transformValues(results, CompletableFuture::join)));
+                .thenApply(_ -> new HashMap<>(Maps.transformValues(results, CompletableFuture::join)));
     }
 
     private static <V> CompletableFuture<V> only(CompletableFuture<Map<TopicPartition, V>> lookup) {

@@ -111,7 +111,7 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
                 + new TreeMap<>(wanted.config()) + ": "
                 + refusals.stream().map(Throwable::getMessage).distinct().collect(Collectors.joining("; "))
                 + ". Give the settings that it requires with the prefix \"topic.\"";
-        ApiException first = refusals.get(0);
+        ApiException first = refusals.getFirst();
         throw first instanceof InvalidConfigurationException
                 ? new InvalidConfigurationException(message, first)
                 : new PolicyViolationException(message, first);
@@ -144,7 +144,7 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
         Set<Map<String, String>> all = new LinkedHashSet<>();
         for (Map<String, String> alternative : alternatives) {
             Map<String, String> anySegments = new HashMap<>(alternative);
-            anySegments.compute(SEGMENT_BYTES_CONFIG, (name, preferred) -> common.get(name));
+            anySegments.compute(SEGMENT_BYTES_CONFIG, (name, _) -> common.get(name));
             for (Map<String, String> each : List.of(alternative, anySegments)) {
                 all.add(each);
                 if (isLongest) {
@@ -160,7 +160,7 @@ public record TopicCreation(LogTopics topics, Map<String, String> common) {
         return Stream.of(YEAR_MS, common.get(DELETE_RETENTION_MS_CONFIG), null)
                 .map(value -> {
                     Map<String, String> shorter = new HashMap<>(settings);
-                    shorter.compute(DELETE_RETENTION_MS_CONFIG, (name, longest) -> value);
+                    shorter.compute(DELETE_RETENTION_MS_CONFIG, (_, _) -> value);
                     return shorter;
                 })
                 .toList();

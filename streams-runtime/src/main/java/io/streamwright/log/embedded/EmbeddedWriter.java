@@ -202,7 +202,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
             order.endEmpty();
             return CompletableFuture.completedFuture(null);
         }
-        return end(open, TransactionEnd.ABORT, reply -> null);
+        return end(open, TransactionEnd.ABORT, _ -> null);
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> end(

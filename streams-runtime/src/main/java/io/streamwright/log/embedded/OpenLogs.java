@@ -42,7 +42,7 @@ final class OpenLogs<T> {
     }
 
     private synchronized T acquire(String name, Supplier<T> create) {
-        T log = logs.computeIfAbsent(name, missing -> create.get());
+        T log = logs.computeIfAbsent(name, _ -> create.get());
         clients.add(name);
         return log;
     }

@@ -34,7 +34,7 @@ final class PartitionBuffer {
     /** Returns whether the topic's {@code max.message.bytes} has changed since this buffer was created. */
     boolean isStale(PublishedTopics topics) {
         return topics.find(partition.topic())
-                .map(topic -> topic.views().get(0).key().topicId() == key.topicId()
+                .map(topic -> topic.views().getFirst().key().topicId() == key.topicId()
                         && !RecordLimit.of(topic.spec()).equals(limit))
                 .orElse(false);
     }

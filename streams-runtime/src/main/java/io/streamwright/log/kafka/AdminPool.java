@@ -131,7 +131,7 @@ final class AdminPool extends AbstractInvocationHandler {
             return result;
         } finally {
             boolean isRequest = !end.isDone(); // a call about nothing sends none
-            var _ = end.whenComplete((value, failure) -> {
+            var _ = end.whenComplete((_, failure) -> {
                 member.pending().remove(caller);
                 if (isRequest && failure == null) {
                     respondedAfter(clock.monotonicMs() - startMs);

@@ -86,12 +86,12 @@ final class AdminRequests {
 
     /** Returns the result of a request, or throws its unwrapped failure. */
     <V> V await(Supplier<KafkaFuture<V>> request) {
-        return KafkaFailures.await(awaitAll(Set.of(request), all -> Supplier::get), request);
+        return KafkaFailures.await(awaitAll(Set.of(request), _ -> Supplier::get), request);
     }
 
     /** Returns a completed future for each key. */
     <K, V> Map<K, KafkaFuture<V>> awaitAll(Set<K> keys, Request<K, V> request) {
-        return awaitAll(keys, request, late -> Set.of());
+        return awaitAll(keys, request, _ -> Set.of());
     }
 
     /**

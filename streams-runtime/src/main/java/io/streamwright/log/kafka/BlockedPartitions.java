@@ -85,7 +85,7 @@ final class BlockedPartitions {
         var stable = leaders.latestOffsets(Set.copyOf(watched.keySet()), IsolationLevel.READ_COMMITTED);
         watched.keySet().removeAll(stable.refused());
         stable.results().forEach((partition, stableOffset) -> {
-            End end = watched.computeIfPresent(partition, (any, old) -> stableOffset >= old.offset() ? null : old);
+            End end = watched.computeIfPresent(partition, (_, old) -> stableOffset >= old.offset() ? null : old);
             if (end != null && clock.monotonicMs() - end.measuredMs() >= MARKER_WAIT_MS) {
                 explain(partition, stableOffset, clock.monotonicMs() - end.measuredMs())
                         .ifPresent(finding -> report.put(partition, finding));

@@ -82,7 +82,7 @@ final class BrokerSettings {
 
     /** Returns the settings of a topic, including inherited ones; empty if they cannot be read. */
     Optional<Map<String, String>> effectiveOfTopic(String topic) {
-        return ofTopic(topic).map(settings -> values(settings, entry -> true));
+        return ofTopic(topic).map(settings -> values(settings, _ -> true));
     }
 
     /** Describes several topics with their settings, in two requests. A topic for which one of them is refused is left out. */
@@ -104,7 +104,7 @@ final class BrokerSettings {
             KafkaFailures.unlessRefused(
                             () -> successes(admin.describeConfigs(allowed).values()))
                     .orElse(Map.of())
-                    .forEach((topic, settings) -> found.put(topics.get(topic.name()), values(settings, entry -> true)));
+                    .forEach((topic, settings) -> found.put(topics.get(topic.name()), values(settings, _ -> true)));
         }
         return found;
     }

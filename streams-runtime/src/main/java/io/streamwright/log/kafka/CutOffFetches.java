@@ -42,7 +42,7 @@ final class CutOffFetches {
         Map<String, Long> requests = totalsByBroker(metrics, "request-total");
         boolean isCutOff = false;
         for (var responses : totalsByBroker(metrics, "response-total").entrySet()) {
-            isCutOff |= brokers.computeIfAbsent(responses.getKey(), any -> new Broker())
+            isCutOff |= brokers.computeIfAbsent(responses.getKey(), _ -> new Broker())
                     .sample(requests.getOrDefault(responses.getKey(), 0L), responses.getValue());
         }
         return isCutOff;

@@ -33,7 +33,7 @@ final class Doubts {
 
     /** Returns the state of an id that is being checked. It is kept until the id is {@link #settled}. */
     Doubt of(String id, @Nullable TransactionTargets own) {
-        return byId.computeIfAbsent(id, any -> new Doubt(own));
+        return byId.computeIfAbsent(id, _ -> new Doubt(own));
     }
 
     void settled(String id) {

@@ -92,7 +92,7 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
         try {
             for (FurtherAdmin each : pooled.subList(0, count)) {
                 Admin further = each.get();
-                var _ = further.describeCluster().nodes().whenComplete((nodes, failure) -> pool.add(further));
+                var _ = further.describeCluster().nodes().whenComplete((_, _) -> pool.add(further));
             }
             purgeAdmin.get();
         } catch (KafkaException failure) {

@@ -400,7 +400,7 @@ final class KafkaMembership implements GroupMembership {
 
     @Override
     public Optional<Peers> peers() {
-        return instanceId().map(any -> peers);
+        return instanceId().map(_ -> peers);
     }
 
     @Override

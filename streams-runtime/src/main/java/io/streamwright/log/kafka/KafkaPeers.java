@@ -134,7 +134,7 @@ record KafkaPeers(
         options.timeoutMs(TIMEOUT_MS);
         return plain(admin.removeMembersFromConsumerGroup(member.groupId(), options)
                         .memberResult(peer))
-                .handle((none, failure) -> {
+                .handle((_, failure) -> {
                     if (failure != null && !(KafkaFailures.of(failure) instanceof UnknownMemberIdException)) {
                         throw KafkaFailures.of(failure);
                     }

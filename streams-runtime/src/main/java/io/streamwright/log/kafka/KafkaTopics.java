@@ -323,7 +323,7 @@ record KafkaTopics(
             throwAny(mutate(
                     Set.of(topic),
                     AclOperation.ALTER,
-                    names -> admin.createPartitions(
+                    _ -> admin.createPartitions(
                                     Map.of(topic, NewPartitions.increaseTo(count)),
                                     options.retryOnQuotaViolation(false))
                             .values()));
@@ -354,7 +354,7 @@ record KafkaTopics(
 
     @Override
     public int replicationFactor(String topic) {
-        return description(topic).partitions().get(0).replicas().size();
+        return description(topic).partitions().getFirst().replicas().size();
     }
 
     @Override
@@ -591,7 +591,7 @@ record KafkaTopics(
             requireExisting(partitions);
         }
         ListOffsetsResult result =
-                admin.listOffsets(Maps.toMap(partitions, partition -> which), new ListOffsetsOptions(isolation));
+                admin.listOffsets(Maps.toMap(partitions, _ -> which), new ListOffsetsOptions(isolation));
         if (!succeedsPromptly(result.all())) {
             if (newTopics.awaitRetry(result.all(), Collections2.transform(partitions, TopicPartition::topic))) {
                 return listOffsets(partitions, which, isolation);

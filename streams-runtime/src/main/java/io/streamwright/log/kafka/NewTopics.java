@@ -65,7 +65,7 @@ final class NewTopics {
             return false;
         }
         boolean isUnknown = response.toCompletionStage()
-                .handle((none, failure) -> KafkaFailures.of(failure) instanceof UnknownTopicOrPartitionException)
+                .handle((_, failure) -> KafkaFailures.of(failure) instanceof UnknownTopicOrPartitionException)
                 .toCompletableFuture()
                 .join();
         if (isUnknown) {

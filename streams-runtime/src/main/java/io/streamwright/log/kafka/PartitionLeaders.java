@@ -132,7 +132,7 @@ final class PartitionLeaders {
         var options = new ListOffsetsOptions(isolation).timeoutMs(requests.timeoutMs());
         Responses<ListOffsetsResultInfo> listed = ask(
                 partitions,
-                asked -> requests.admin().listOffsets(Maps.toMap(asked, any -> OffsetSpec.latest()), options)
+                asked -> requests.admin().listOffsets(Maps.toMap(asked, _ -> OffsetSpec.latest()), options)
                         ::partitionResult);
         listed.results()
                 .forEach((partition, info) -> info.leaderEpoch().ifPresent(epoch -> noteEpoch(partition, epoch)));
@@ -140,7 +140,7 @@ final class PartitionLeaders {
     }
 
     private void noteEpoch(TopicPartition partition, int epoch) {
-        leaderEpochs.compute(partition, (any, before) -> {
+        leaderEpochs.compute(partition, (_, before) -> {
             if (epoch != Objects.requireNonNullElse(before, 0)) {
                 lastElectionMs.put(partition, clock.monotonicMs());
             }

@@ -25,8 +25,7 @@ final class ProducerThread {
         Arrays.stream(threads, 0, Thread.enumerate(threads))
                 .filter(thread -> thread.getName().equals(name))
                 .max(Comparator.comparingLong(Thread::threadId))
-                .ifPresent(found ->
-                        found.setUncaughtExceptionHandler((thread, failure) -> onDeath.accept(new KafkaException(
-                                "the I/O thread of producer " + clientId + " died of " + failure, failure))));
+                .ifPresent(found -> found.setUncaughtExceptionHandler((_, failure) -> onDeath.accept(new KafkaException(
+                        "the I/O thread of producer " + clientId + " died of " + failure, failure))));
     }
 }

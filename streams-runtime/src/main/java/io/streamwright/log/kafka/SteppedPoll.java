@@ -97,7 +97,7 @@ final class SteppedPoll {
                 : VersionedCalls.nextOffsets(consumer, polled, before);
         for (TopicPartition partition : Sets.union(nextOffsets.keySet(), polled.partitions())) {
             List<ConsumerRecord<byte[], byte[]>> all = polled.records(partition);
-            int count = copyUntilDropped(all, kept.computeIfAbsent(partition, any -> new ArrayList<>()));
+            int count = copyUntilDropped(all, kept.computeIfAbsent(partition, _ -> new ArrayList<>()));
             records += count;
             if (count < all.size()) {
                 ConsumerRecord<byte[], byte[]> dropped = all.get(count);

@@ -135,7 +135,7 @@ final class TopicLimits {
 
     /** Invalidates the topic's cached limits. */
     void forget(String topic) {
-        known.computeIfPresent(topic, (any, limit) -> {
+        known.computeIfPresent(topic, (_, limit) -> {
             limit.isOutdated.set(true);
             outdated.put(topic, limit);
             return null;

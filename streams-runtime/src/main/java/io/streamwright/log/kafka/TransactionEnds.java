@@ -58,7 +58,7 @@ final class TransactionEnds {
      * is only logged.
      */
     void awaitVisible(String transactionalId, TransactionTargets last) {
-        await(Map.of(transactionalId, last), LIMIT, id -> true);
+        await(Map.of(transactionalId, last), LIMIT, _ -> true);
     }
 
     /** Returns the repair of transactions that brokers left incomplete. */

@@ -89,14 +89,14 @@ public record ClusterCheck(
                     .filter(found -> found.offsets().isEmpty()
                             && recorded.internal().isEmpty()
                             && !check.mayCreate(found.probeTopic()))
-                    .ifPresent(found -> Stream.of(CREATE, READ, WRITE)
+                    .ifPresent(_ -> Stream.of(CREATE, READ, WRITE)
                             .forEach(operation -> check.lack(
                                     new Preflight.Acl(operation, ResourceType.TOPIC, application.id() + "-", true))));
         }
         inventory.flatMap(Inventory::mark).ifPresent(mark -> check.refuse(mark.explain(application.id())));
         return Stream.concat(
                         Stream.of(resultOf("processing", check, unknown)),
-                        inventory.stream().map(any -> ofOptionalFeatures(recorded)))
+                        inventory.stream().map(_ -> ofOptionalFeatures(recorded)))
                 .toList();
     }
 

@@ -20,7 +20,7 @@ public record Offsets(LogClient log, String groupId) {
         Map<TopicPartition, Long> wanted = switch (point.kind()) {
             case EARLIEST -> starts;
             case LATEST -> ends;
-            case OFFSET -> Maps.toMap(partitions, any -> point.number());
+            case OFFSET -> Maps.toMap(partitions, _ -> point.number());
             case TIME -> at(point.number(), partitions);
             case AGE -> at(Clock.system().nowMs() - point.number(), partitions);
             case SHIFT -> shifted(partitions, point.number());
@@ -37,7 +37,7 @@ public record Offsets(LogClient log, String groupId) {
 
     private Map<TopicPartition, Long> shifted(Set<TopicPartition> partitions, long by) {
         Map<TopicPartition, OffsetAndMetadata> committed = log.topics().committedOffsets(groupId, partitions);
-        Map<TopicPartition, Long> offsets = new HashMap<>(Maps.toMap(partitions, any -> 0L));
+        Map<TopicPartition, Long> offsets = new HashMap<>(Maps.toMap(partitions, _ -> 0L));
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset() + by));
         return offsets;
     }

@@ -251,7 +251,7 @@ public final class Failover implements SteppedLoop {
     private void awaitBrokers(Map<Integer, CompletableFuture<?>> probes) {
         reachability.listed(probes.keySet());
         probes.forEach((broker, probe) ->
-                onResponse(probe, any -> reachability.responded(broker, clock.monotonicMs()), () -> {}));
+                onResponse(probe, _ -> reachability.responded(broker, clock.monotonicMs()), () -> {}));
     }
 
     /** A failure needs no warning: the request is repeated while it matters, and the member itself reports a missing ACL. */

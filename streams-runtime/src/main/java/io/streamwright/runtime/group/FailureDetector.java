@@ -96,7 +96,7 @@ final class FailureDetector {
 
     /** Notes that a member that has {@link #failed} is no longer in the group. */
     void removed(Heartbeat last, long nowMs) {
-        peers.computeIfPresent(last.memberId(), (id, peer) -> new Peer(peer.last, peer.heardMs, true));
+        peers.computeIfPresent(last.memberId(), (_, peer) -> new Peer(peer.last, peer.heardMs, true));
         removedMs.put(last.instanceId(), nowMs);
     }
 

@@ -234,8 +234,8 @@ public final class LayoutTracker {
             onChange.accept(next.layout().tasks());
             LOG.info(
                     "input topics changed partitions={} was={}",
-                    next.layout().inputPartitions(any -> true),
-                    before.inputPartitions(any -> true));
+                    next.layout().inputPartitions(_ -> true),
+                    before.inputPartitions(_ -> true));
         }
     }
 

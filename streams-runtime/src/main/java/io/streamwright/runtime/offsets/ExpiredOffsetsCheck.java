@@ -152,7 +152,7 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
      * aborted ones.
      */
     private boolean hasCommittedRecord(TopicPartition partition, long endOffset) {
-        return !CommittedScan.scan(log, partition, endOffset, record -> false);
+        return !CommittedScan.scan(log, partition, endOffset, _ -> false);
     }
 
     /** Checks again for committed offsets, since another instance may have made the first commit in the meantime. */

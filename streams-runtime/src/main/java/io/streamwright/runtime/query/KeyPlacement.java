@@ -54,7 +54,7 @@ final class KeyPlacement {
             Serializer<?> ofStore,
             Supplier<@Nullable Serde<?>> defaultKeys,
             Supplier<OutputPartitioner> ofTasks) {
-        SourceNode input = placingSource(topology.nodes(node.processors()).get(0), topology);
+        SourceNode input = placingSource(topology.nodes(node.processors()).getFirst(), topology);
         Optional<SinkNode> writer = writerOf(input, topology);
         this.store = node.name();
         this.source = input.name();
@@ -67,7 +67,7 @@ final class KeyPlacement {
                 && ofStore instanceof WindowedSerializer
                 && !(serializer instanceof WindowedSerializer || serializer instanceof PartitionKeySerializer);
         this.firstTopic = writer.isPresent() && serializer.equals(ofStore)
-                ? input.topics().get(0).resolve(applicationId)
+                ? input.topics().getFirst().resolve(applicationId)
                 : null;
     }
 
@@ -95,7 +95,7 @@ final class KeyPlacement {
     private static SourceNode sourceOf(TopologyNode node, Blueprint topology) {
         return node instanceof SourceNode source
                 ? source
-                : sourceOf(topology.nodes(node.parents().subList(0, 1)).get(0), topology);
+                : sourceOf(topology.nodes(node.parents().subList(0, 1)).getFirst(), topology);
     }
 
     private static Optional<SinkNode> writerOf(SourceNode source, Blueprint topology) {

@@ -36,7 +36,7 @@ final class KeyServer {
     KeyResponse serve(KeyRequest request) {
         try {
             if (stores.isGlobal(request.store())) {
-                return read(stores.views(request.store(), null, false).get(0), request, false);
+                return read(stores.views(request.store(), null, false).getFirst(), request, false);
             }
             List<TaskSpec> all = stores.tasksOf(request.store());
             if (all.size() != request.partitions()) {

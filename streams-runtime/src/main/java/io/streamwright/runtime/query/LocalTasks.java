@@ -30,7 +30,7 @@ public final class LocalTasks {
     // Volatile, all: set at startup.
     private volatile OutputPartitioner partitioner = OutputPartitioner.DEFAULT;
     private volatile String queryHost = "";
-    private volatile Consumer<TaskView> onOpened = view -> {};
+    private volatile Consumer<TaskView> onOpened = _ -> {};
 
     /** Returns the {@code host:port} at which these tasks serve routed queries; empty if they serve no other instance. */
     public String queryHost() {
@@ -121,7 +121,7 @@ public final class LocalTasks {
             Map<String, Catchup> byStore = view.restoring();
             view.stores()
                     .forEach((name, store) -> store.changelog()
-                            .filter(any -> byStore.containsKey(name))
+                            .filter(_ -> byStore.containsKey(name))
                             .ifPresent(changelog -> offsets.put(changelog, byStore.get(name))));
         }
         return offsets;

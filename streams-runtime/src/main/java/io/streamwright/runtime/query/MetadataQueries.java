@@ -207,7 +207,7 @@ public record MetadataQueries(
             Optional<TaskView> view = tasks.view(task.id());
             for (String store : task.subTopology().stores()) {
                 changelog(task, store)
-                        .ifPresent(changelog -> lags.computeIfAbsent(store, any -> new TreeMap<>())
+                        .ifPresent(changelog -> lags.computeIfAbsent(store, _ -> new TreeMap<>())
                                 .put(task.id().partition(), lag(view, store, ends.getOrDefault(changelog, 0L))));
             }
         }

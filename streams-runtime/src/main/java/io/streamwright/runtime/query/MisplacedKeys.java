@@ -82,7 +82,7 @@ final class MisplacedKeys {
     }
 
     private boolean finds(KeyRead read, int partition) {
-        var call = new RoutedCall(store, () -> router.routes(store, () -> read, 0, tasks -> partition), clock);
+        var call = new RoutedCall(store, () -> router.routes(store, () -> read, 0, _ -> partition), clock);
         try {
             return !call.run(READ_TIMEOUT_MS).isEmpty();
         } catch (RuntimeException failure) {

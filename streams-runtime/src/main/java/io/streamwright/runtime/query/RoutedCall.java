@@ -105,7 +105,7 @@ final class RoutedCall {
         long nowMs = clock.monotonicMs();
         var attempt = new Attempt(route.send().get(), isFirst ? nowMs + PATIENCE_MS : nowMs, nowMs + backoffMs);
         attempts.put(route.name(), attempt);
-        var _ = attempt.response.whenComplete((response, failure) -> responses.release());
+        var _ = attempt.response.whenComplete((_, _) -> responses.release());
         return attempt;
     }
 

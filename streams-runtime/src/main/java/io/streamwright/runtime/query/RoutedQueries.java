@@ -103,7 +103,7 @@ public final class RoutedQueries implements AutoCloseable {
 
     private RoutedView<Object, Object> viewOf(String name) {
         return views.computeIfAbsent(
-                name, any -> ClassLoading.call(config.classLoader(), () -> view(stores.required(name))));
+                name, _ -> ClassLoading.call(config.classLoader(), () -> view(stores.required(name))));
     }
 
     /** Returns the addresses of the other instances that serve queries; none if this one sends no queries. */
@@ -178,7 +178,7 @@ public final class RoutedQueries implements AutoCloseable {
     /** It depends on the local state, so it is unknown until the store is open. */
     private String serdeTopicOfGlobal(String store) {
         return Objects.requireNonNull(
-                        stores.views(store, null, false).get(0).stores().get(store))
+                        stores.views(store, null, false).getFirst().stores().get(store))
                 .serdeTopic();
     }
 

@@ -58,7 +58,7 @@ record RoutedView<K, V>(
                 Instant.EPOCH,
                 LAST,
                 (entry, value) -> Objects.requireNonNull(ValueAndTimestamp.make(value, entry.timestampMs())));
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     @Override

@@ -135,7 +135,7 @@ public final class StoreQueries {
                         elsewhere(request.getStoreName(), partition));
             }
             return execute(
-                    localTasksOf(request.getStoreName(), partition, standbys).get(0), request);
+                    localTasksOf(request.getStoreName(), partition, standbys).getFirst(), request);
         } catch (StreamsRebalancingException e) {
             return QueryResult.forFailure(FailureReason.NOT_PRESENT, messageOf(e));
         } catch (InvalidStateStorePartitionException e) {
@@ -195,7 +195,7 @@ public final class StoreQueries {
 
     /** Returns an unopened instance of the store, for type checks. */
     StateStore example(String store) {
-        return examples.computeIfAbsent(store, any -> required(store).builder().build());
+        return examples.computeIfAbsent(store, _ -> required(store).builder().build());
     }
 
     boolean exists(String store) {

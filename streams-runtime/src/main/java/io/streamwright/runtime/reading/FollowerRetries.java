@@ -41,7 +41,7 @@ public final class FollowerRetries {
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean justFailed;
     private boolean stuck;
-    private Consumer<Boolean> onStuck = any -> {};
+    private Consumer<Boolean> onStuck = _ -> {};
 
     /**
      * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.

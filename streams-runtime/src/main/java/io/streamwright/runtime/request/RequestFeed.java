@@ -107,7 +107,7 @@ public final class RequestFeed implements ImageFollower.Listener {
                 onTakeOver.run();
             }
         }
-        image.retirement().filter(any -> !board.role().isRetired()).ifPresent(retirement -> {
+        image.retirement().filter(_ -> !board.role().isRetired()).ifPresent(retirement -> {
             board.role(ApplicationRole.retiredFor(retirement.successor()));
             LOG.warn("{}", retirement.explain(applicationId));
         });

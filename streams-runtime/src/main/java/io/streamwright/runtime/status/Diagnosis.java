@@ -209,7 +209,7 @@ final class Diagnosis {
         return sources.board()
                 .markers()
                 .finding()
-                .filter(any -> sources.supervisor().isActive())
+                .filter(_ -> sources.supervisor().isActive())
                 .map(finding -> new Wait(Kind.OPEN_TRANSACTION, finding));
     }
 
@@ -541,7 +541,7 @@ final class Diagnosis {
     }
 
     private Optional<ErrorEvent> lastError(Predicate<ErrorEvent> wanted) {
-        return seen.errors().stream().filter(wanted).reduce((earlier, later) -> later);
+        return seen.errors().stream().filter(wanted).reduce((_, later) -> later);
     }
 
     private static boolean isRetried(ErrorEvent error) {

@@ -190,7 +190,7 @@ public final class ErrorTimeline implements ErrorListener, FaultListener {
 
     /** Ends all retries, because the application has stopped. */
     public void stopped() {
-        resolve(entry -> true, Outcome.SHUT_DOWN);
+        resolve(_ -> true, Outcome.SHUT_DOWN);
     }
 
     private void resolve(Predicate<Entry> affected, Outcome outcome) {

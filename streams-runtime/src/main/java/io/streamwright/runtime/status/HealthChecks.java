@@ -34,7 +34,7 @@ final class HealthChecks {
     }
 
     private static String standstill(Observation seen, List<TaskReport> still) {
-        TaskReport first = still.get(0);
+        TaskReport first = still.getFirst();
         long sinceMs = seen.standstills().getOrDefault(first.id(), seen.nowMs());
         return "Task " + first.id() + " has had work and no commit for " + Wording.duration(seen.nowMs() - sinceMs)
                 + " (waiting.for=" + first.waitingFor().kind() + ")"

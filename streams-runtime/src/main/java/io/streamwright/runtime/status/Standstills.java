@@ -150,8 +150,8 @@ final class Standstills {
                 "tasks {} stand still, waiting.for={}. Task {}: {}",
                 Wording.names(alike.stream().map(TaskReport::id).toList()),
                 kind,
-                alike.get(0).id(),
-                alike.get(0).waitingFor()));
+                alike.getFirst().id(),
+                alike.getFirst().waitingFor()));
     }
 
     /** Work that has waited since the task had this status. */

@@ -52,7 +52,7 @@ public final class StreamTimeRetention {
 
     /** Returns the changelog to create: the unlimited one, or else one that keeps its records for {@code finiteMs}. */
     public TopicSpec choose(TopicSpec unlimited, long finiteMs) {
-        return !topics.areMadeByOthers() || tried.computeIfAbsent(unlimited.config(), any -> passesTrial(unlimited))
+        return !topics.areMadeByOthers() || tried.computeIfAbsent(unlimited.config(), _ -> passesTrial(unlimited))
                 ? unlimited
                 : finite(unlimited, finiteMs, creation.common());
     }

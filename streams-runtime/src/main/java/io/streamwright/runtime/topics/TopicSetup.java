@@ -66,7 +66,7 @@ public final class TopicSetup implements TopicCatalog {
 
     /** Unless strict, the first record for a missing output topic asks the brokers for it, as a producer does. */
     public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
-        this(log, autoCreate, defaultPartitions, strictness, topic -> {});
+        this(log, autoCreate, defaultPartitions, strictness, _ -> {});
     }
 
     /** Also takes a function that may create an output topic before it is looked up. Any thread may call it. */
@@ -207,7 +207,7 @@ public final class TopicSetup implements TopicCatalog {
 
     private AtomicInteger update(String topic, int count) {
         demandedInVain.remove(topic);
-        AtomicInteger shared = outputPartitions.computeIfAbsent(topic, name -> new AtomicInteger(count));
+        AtomicInteger shared = outputPartitions.computeIfAbsent(topic, _ -> new AtomicInteger(count));
         int before = shared.getAndSet(count);
         if (before != count) {
             LOG.info("output topic {} has partitions={} was={}", topic, count, before);

@@ -54,17 +54,17 @@ record ChangelogBounds(
             boolean mayRebuild,
             FollowerRole role) {
         List<TopicPartition> partitions = replica.partitions();
-        var topicId = lookups.topicId(partitions.get(0));
-        var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
+        var topicId = lookups.topicId(partitions.getFirst());
+        var retentionMs = lookups.tombstoneRetentionMs(partitions.getFirst());
         var starts = lookups.offsets(partitions, OffsetQuery.START);
         var ends = endOffsets(lookups, replica);
         var readableEnds = role == FollowerRole.GLOBAL ? stableOffsets(lookups, replica) : ends;
         boolean mayLackWindows = mayRebuild && replica.firstLiveWindowMs().isPresent();
-        var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.get(0)) > 0
-                ? lookups.wallClockRetentionMs(partitions.get(0))
+        var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.getFirst()) > 0
+                ? lookups.wallClockRetentionMs(partitions.getFirst())
                 : CompletableFuture.completedFuture(OptionalLong.empty()));
         var versionRetentionMs = mayRebuild && replica.historyStartMs().isPresent()
-                ? lookups.wallClockCompactionLagMs(partitions.get(0))
+                ? lookups.wallClockCompactionLagMs(partitions.getFirst())
                 : CompletableFuture.completedFuture(OptionalLong.empty());
         return CompletableFuture.allOf(
                         topicId,
@@ -75,7 +75,7 @@ record ChangelogBounds(
                         retentionMs,
                         windowRetentionMs,
                         versionRetentionMs)
-                .thenApply(done -> new ChangelogBounds(
+                .thenApply(_ -> new ChangelogBounds(
                         timeMs,
                         topicId.join(),
                         retentionMs.join(),

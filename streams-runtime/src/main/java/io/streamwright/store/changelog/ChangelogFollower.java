@@ -320,7 +320,7 @@ public final class ChangelogFollower implements AutoCloseable {
         }
 
         private void requestSnapshot(ChangelogBounds bounds) {
-            ChangelogCursor cursor = cursors.get(0);
+            ChangelogCursor cursor = cursors.getFirst();
             boolean wasInterrupted = verifier.wasRestoredFromScratch() && cursor.isBulk();
             if (!hasRequestedSnapshot && (verifier.isRebuilding() || wasInterrupted) && !cursor.isAtEnd()) {
                 long position = cursor.position();
@@ -340,7 +340,7 @@ public final class ChangelogFollower implements AutoCloseable {
             if (download == null) {
                 return false;
             }
-            ChangelogCursor cursor = cursors.get(0);
+            ChangelogCursor cursor = cursors.getFirst();
             cursor.hold(download.isWorthWaitingFor());
             if (!download.isDone() && !verifier.isCaughtUp()) {
                 return false;
@@ -360,7 +360,7 @@ public final class ChangelogFollower implements AutoCloseable {
             if (download != null) {
                 download.close();
                 download = null;
-                cursors.get(0).hold(false);
+                cursors.getFirst().hold(false);
             }
         }
 
@@ -370,7 +370,8 @@ public final class ChangelogFollower implements AutoCloseable {
             }
             return download != null
                     && (download.isDone()
-                            || download.isWorthWaitingFor() != cursors.get(0).isHeld());
+                            || download.isWorthWaitingFor()
+                                    != cursors.getFirst().isHeld());
         }
 
         private List<Long> positions() {
@@ -435,7 +436,7 @@ public final class ChangelogFollower implements AutoCloseable {
             if (replica.endsAtCommittedOffset()) {
                 newCommittedOffsets.poll(nowMs).ifPresent(offsets -> {
                     replica.committed(offsets);
-                    cursors.get(0)
+                    cursors.getFirst()
                             .raiseEnd(Iterables.getOnlyElement(offsets.values()).offset());
                 });
             }

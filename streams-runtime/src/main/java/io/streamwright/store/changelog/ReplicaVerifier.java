@@ -72,7 +72,7 @@ final class ReplicaVerifier {
 
     ReplicaVerifier(Replica replica, boolean logDeletesTopics, boolean isGlobal, Clock clock) {
         this.replica = replica;
-        this.topic = replica.partitions().get(0).topic();
+        this.topic = replica.partitions().getFirst().topic();
         this.logDeletesTopics = logDeletesTopics;
         this.isGlobal = isGlobal;
         this.clock = clock;
@@ -330,7 +330,7 @@ final class ReplicaVerifier {
         long retentionMs = bounds.windowRetentionMs().getAsLong();
         long deletedBeforeMs = bounds.timeMs() - retentionMs;
         if (replica.firstLiveWindowMs().orElseThrow() < deletedBeforeMs) {
-            TopicPartition partition = replica.partitions().get(0);
+            TopicPartition partition = replica.partitions().getFirst();
             LOG.warn(
                     "store {} may lack windows before {} that have not expired in stream time: with retention.ms={},"
                             + " the brokers have deleted {} up to offset {}. Further results for those windows can be"
@@ -356,7 +356,7 @@ final class ReplicaVerifier {
                     replica.name(),
                     Instant.ofEpochMilli(compactedBeforeMs),
                     lagMs,
-                    replica.partitions().get(0));
+                    replica.partitions().getFirst());
         }
     }
 

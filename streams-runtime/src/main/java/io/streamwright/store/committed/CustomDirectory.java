@@ -46,7 +46,7 @@ public record CustomDirectory(Path root) {
      * @param empty whether to delete the store's existing files first
      */
     public <S extends StateStore> S open(StoreSupplier<S> supplier, StateStoreContext task, boolean empty) {
-        return init(supplier.get(), new SuppliedStoreContext(task, prepare(empty)), store -> {});
+        return init(supplier.get(), new SuppliedStoreContext(task, prepare(empty)), _ -> {});
     }
 
     /**

@@ -26,7 +26,7 @@ public final class InMemoryStorage implements CommittedStorage {
     }
 
     private Entries entries(String name) {
-        return stores.computeIfAbsent(name, any -> new Entries());
+        return stores.computeIfAbsent(name, _ -> new Entries());
     }
 
     @Override
@@ -69,7 +69,7 @@ public final class InMemoryStorage implements CommittedStorage {
             PersistentStorageProvider.installed().tableFiles().read(file, edit::set);
         }
         EntryTree tree = edit.done();
-        return (name, position, checkpoint) -> {
+        return (name, position, _) -> {
             entries(name).become(tree);
             positions.put(name, position);
         };

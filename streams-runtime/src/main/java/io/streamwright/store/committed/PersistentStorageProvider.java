@@ -44,6 +44,6 @@ public interface PersistentStorageProvider {
                         ServiceLoader.load(
                                 PersistentStorageProvider.class, PersistentStorageProvider.class.getClassLoader()),
                         "io.streamwright.store.rocksdb.RocksDbStorageProvider")
-                .get(0);
+                .getFirst();
     }
 }

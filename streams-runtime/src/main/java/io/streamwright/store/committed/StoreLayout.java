@@ -19,7 +19,7 @@ public record StoreLayout(
     /** Describes a store whose values are never converted. */
     public StoreLayout(
             String name, ValueLayout valueLayout, Optional<TopicPartition> changelog, boolean hasOwnChangelog) {
-        this(name, valueLayout, changelog, hasOwnChangelog, entries -> Optional.empty());
+        this(name, valueLayout, changelog, hasOwnChangelog, _ -> Optional.empty());
     }
 
     /** Tells a store's rows from its metadata, for a change of the value layout. */

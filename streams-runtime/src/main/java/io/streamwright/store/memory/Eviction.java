@@ -83,7 +83,7 @@ final class Eviction {
 
     private EntryTable withoutLowestKeys(long rowBytes) {
         var _ = table.scans().order();
-        return without(rowBytes, any -> true);
+        return without(rowBytes, _ -> true);
     }
 
     /** Evicts all clean tombstones, and the first of the rows that may go, in the order of {@link EntryTable#copy}. */

@@ -22,7 +22,7 @@ final class PooledLongs {
     PooledLongs(int length) {
         this.length = length;
         pages = new byte[Math.max(1, length / PAGE_LONGS)][];
-        Arrays.setAll(pages, page -> zeros(Math.min(length, PAGE_LONGS)));
+        Arrays.setAll(pages, _ -> zeros(Math.min(length, PAGE_LONGS)));
     }
 
     private static byte[] zeros(int longs) {

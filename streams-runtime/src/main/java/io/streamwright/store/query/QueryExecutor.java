@@ -57,11 +57,11 @@ public final class QueryExecutor {
             rule(TimestampedRangeQuery.class, TimestampedKeyValueStoreWithHeaders.class, QueryExecutor::pairs),
             rule(WindowKeyQuery.class, ReadOnlyWindowStore.class, QueryExecutor::windowsOfKey),
             rule(WindowRangeQuery.class, ReadOnlySessionStore.class, QueryExecutor::sessions)
-                    .when((store, query) -> hasKey(query)),
+                    .when((_, query) -> hasKey(query)),
             rule(WindowRangeQuery.class, ReadOnlyWindowStore.class, QueryExecutor::windows)
-                    .when((store, query) -> !hasKey(query)),
+                    .when((_, query) -> !hasKey(query)),
             rule(VersionedKeyQuery.class, VersionedKeyValueStore.class, QueryExecutor::version)
-                    .when((store, query) -> store instanceof VersionHistory<?, ?>),
+                    .when((store, _) -> store instanceof VersionHistory<?, ?>),
             rule(MultiVersionedKeyQuery.class, VersionHistory.class, QueryExecutor::versions),
             rule(
                     TimestampedKeyWithHeadersQuery.class,
@@ -79,12 +79,12 @@ public final class QueryExecutor {
                             TimestampedWindowRangeWithHeadersQuery.class,
                             SessionStoreWithHeaders.class,
                             QueryExecutor::sessionRecords)
-                    .when((store, query) -> hasKey(query)),
+                    .when((_, query) -> hasKey(query)),
             rule(
                             TimestampedWindowRangeWithHeadersQuery.class,
                             TimestampedWindowStoreWithHeaders.class,
                             QueryExecutor::windowRecords)
-                    .when((store, query) -> !hasKey(query)));
+                    .when((_, query) -> !hasKey(query)));
 
     private final ShownValues shown;
 

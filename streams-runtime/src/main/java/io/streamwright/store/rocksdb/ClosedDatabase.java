@@ -64,7 +64,7 @@ public record ClosedDatabase(TaskId task, Path directory) {
         saved().forEach((store, saved) -> {
             String partition = saved.position().changelog();
             saved.topicId()
-                    .filter(id -> !partition.isEmpty())
+                    .filter(_ -> !partition.isEmpty())
                     .ifPresent(id -> changelogs.put(
                             store, new Changelog(partition.substring(0, partition.lastIndexOf('-')), id)));
         });

@@ -346,7 +346,7 @@ final class RocksDbStorage implements CommittedStorage {
                 ingestions.clear();
             }
         } catch (RocksDBException e) {
-            throw named(updates.get(0).store()).failed("write a commit", e);
+            throw named(updates.getFirst().store()).failed("write a commit", e);
         } finally {
             updates.forEach(update -> named(update.store()).gaps().endWrite());
         }

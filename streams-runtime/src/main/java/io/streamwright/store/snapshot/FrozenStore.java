@@ -74,7 +74,7 @@ public final class FrozenStore implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            parts.exceptionally(reportedByRead -> List.of()).join().forEach(CommittedSnapshot::close);
+            parts.exceptionally(_ -> List.of()).join().forEach(CommittedSnapshot::close);
             parts = CompletableFuture.completedFuture(List.of()); // frees the old entries of an in-memory store
         }
     }

@@ -78,7 +78,7 @@ public final class Uploads {
                 .toList();
         files.delete(objects, name -> name.timeMs() <= reached.timeMs() && !kept.contains(name));
         if (!kept.isEmpty()) {
-            SnapshotName newest = kept.get(0);
+            SnapshotName newest = kept.getFirst();
             long ageMs = ageMs(newest.timeMs());
             if (ageMs < intervalMs) {
                 return intervalMs - ageMs;

@@ -43,8 +43,7 @@ final class SuppliedReads {
             hasTried = true;
         }
         if (operations.ofAll().isEmpty()) {
-            index.computeIfAbsent(form.timeOf(windowKey), any -> new HashSet<>())
-                    .add(Bytes.wrap(windowKey));
+            index.computeIfAbsent(form.timeOf(windowKey), _ -> new HashSet<>()).add(Bytes.wrap(windowKey));
         }
     }
 
@@ -66,7 +65,7 @@ final class SuppliedReads {
         return reads.stream()
                 .filter(read -> OptionalCalls.succeeds(store, () -> {
                     var found = new AtomicBoolean();
-                    call.accept(read, (key, value) -> found.set(true));
+                    call.accept(read, (_, _) -> found.set(true));
                     return found.get();
                 }))
                 .limit(1)
@@ -74,7 +73,7 @@ final class SuppliedReads {
     }
 
     void removed(byte[] windowKey) {
-        index.computeIfPresent(form.timeOf(windowKey), (timeMs, keys) -> {
+        index.computeIfPresent(form.timeOf(windowKey), (_, keys) -> {
             keys.remove(Bytes.wrap(windowKey));
             return keys.isEmpty() ? null : keys;
         });
@@ -89,7 +88,7 @@ final class SuppliedReads {
         if (operations.lookups().isEmpty() || !hasTried) {
             scan(keyOf(windowKey), form.timeOf(windowKey), form.timeOf(windowKey), visitor);
         } else {
-            visit(operations.lookups().get(0), windowKey, visitor);
+            visit(operations.lookups().getFirst(), windowKey, visitor);
         }
     }
 
@@ -99,9 +98,9 @@ final class SuppliedReads {
             return; // the store is empty
         }
         if (key != null && !operations.ofKey().isEmpty()) {
-            operations.ofKey().get(0).scan(key, fromMs, toMs, visitor);
+            operations.ofKey().getFirst().scan(key, fromMs, toMs, visitor);
         } else if (!operations.ofAll().isEmpty()) {
-            operations.ofAll().get(0).scan(fromMs, toMs, visitor);
+            operations.ofAll().getFirst().scan(fromMs, toMs, visitor);
         } else {
             index.subMap(fromMs, true, toMs, true).values().stream()
                     .flatMap(Set::stream)
@@ -113,7 +112,7 @@ final class SuppliedReads {
     /** Lists the windows that a store has when it opens. */
     List<byte[]> initialKeys() {
         List<byte[]> keys = new ArrayList<>();
-        operations.ofAll().get(0).scan(0, Long.MAX_VALUE, (key, value) -> keys.add(key));
+        operations.ofAll().getFirst().scan(0, Long.MAX_VALUE, (key, _) -> keys.add(key));
         return keys;
     }
 

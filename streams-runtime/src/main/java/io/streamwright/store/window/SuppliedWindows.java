@@ -243,7 +243,7 @@ public abstract class SuppliedWindows implements SuppliedEntries {
                             (key, fromMs, toMs, visitor) -> visit(store.fetch(key, key, fromMs, toMs), visitor)),
                     List.of(
                             (fromMs, toMs, visitor) -> visit(store.fetchAll(fromMs, toMs), visitor),
-                            (fromMs, toMs, visitor) -> visit(store.all(), visitor)));
+                            (_, _, visitor) -> visit(store.all(), visitor)));
         }
 
         private static List<KeyValue<Long, byte[]>> drain(KeyValueIterator<Long, byte[]> rows) {
@@ -302,9 +302,9 @@ public abstract class SuppliedWindows implements SuppliedEntries {
                             (key, fromMs, toMs, visitor) -> visit(store.findSessions(key, fromMs, toMs), visitor),
                             (key, fromMs, toMs, visitor) ->
                                     visit(store.backwardFindSessions(key, fromMs, toMs), visitor),
-                            (key, fromMs, toMs, visitor) -> visit(store.fetch(key), visitor)),
+                            (key, _, _, visitor) -> visit(store.fetch(key), visitor)),
                     List.of(
-                            (fromMs, toMs, visitor) -> visit(store.fetch(null, null), visitor),
+                            (_, _, visitor) -> visit(store.fetch(null, null), visitor),
                             (fromMs, toMs, visitor) -> visit(store.findSessions(fromMs, toMs), visitor)));
         }
 

@@ -6,7 +6,7 @@ import org.apache.kafka.common.header.Headers;
 /** Knows what the skip of a failure means for the stores behind it. Confined to the task's thread. */
 public interface SkipImpact {
     /** For processors outside a task. */
-    SkipImpact NONE = (at, facts, headers) -> {};
+    SkipImpact NONE = (_, _, _) -> {};
 
     /** Adds what a replay needs to know to the headers of a dead letter. */
     void describe(FaultContext at, DeadLetterFacts facts, Headers headers);

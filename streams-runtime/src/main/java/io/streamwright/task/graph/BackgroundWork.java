@@ -30,9 +30,9 @@ public final class BackgroundWork {
 
     private SharedWork shared = new SharedWork(Runnable::run);
     private Consumer<Runnable> worker = Runnable::run;
-    private Function<NodeTime, LongPredicate> catchUps = node -> wallClockMs -> true;
+    private Function<NodeTime, LongPredicate> catchUps = _ -> _ -> true;
     private Runnable onAdd = () -> {};
-    private Predicate<String> isHeld = node -> false;
+    private Predicate<String> isHeld = _ -> false;
     private long results;
     private boolean isRewindingToSkip;
 
@@ -103,7 +103,7 @@ public final class BackgroundWork {
     }
 
     OperatorWork.Lasting lasting(GraphNode node, Supplier<? extends OperatorWork.Lasting> factory) {
-        return lasting.computeIfAbsent(node, any -> factory.get());
+        return lasting.computeIfAbsent(node, _ -> factory.get());
     }
 
     /** Sets whether processors that close leave their {@link OperatorWork.Lasting} state to the next ones. */

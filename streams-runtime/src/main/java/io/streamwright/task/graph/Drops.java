@@ -37,7 +37,7 @@ public final class Drops implements TransactionalState {
     private final LongSupplier clockMs;
     private final Map<String, Map<DropReason, Count>> counts = new HashMap<>();
 
-    private Predicate<String> hasUnreadRows = join -> false;
+    private Predicate<String> hasUnreadRows = _ -> false;
     private long total;
     private @Nullable LogRecord lastWritten;
 
@@ -57,8 +57,8 @@ public final class Drops implements TransactionalState {
      * @return the number of drops so far for this processor and reason if the caller should log a warning; otherwise 0
      */
     long count(String node, DropReason reason) {
-        Count count = counts.computeIfAbsent(node, any -> new EnumMap<>(DropReason.class))
-                .computeIfAbsent(reason, any -> new Count(node, reason));
+        Count count = counts.computeIfAbsent(node, _ -> new EnumMap<>(DropReason.class))
+                .computeIfAbsent(reason, _ -> new Count(node, reason));
         count.records++;
         if (!reason.isIntended()) {
             total++;

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 public record MissingSerde(KafkaException failure) implements Serde<Object> {
     @Override
     public Serializer<Object> serializer() {
-        return (topic, data) -> requireNull(data);
+        return (_, data) -> requireNull(data);
     }
 
     @Override
     public Deserializer<Object> deserializer() {
-        return (topic, data) -> requireNull(data);
+        return (_, data) -> requireNull(data);
     }
 
     private byte @Nullable [] requireNull(@Nullable Object data) {

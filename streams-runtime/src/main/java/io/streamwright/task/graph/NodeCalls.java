@@ -90,7 +90,7 @@ public final class NodeCalls {
     /** Lets a replayed record leave its store again, as a unit of work. It fails if no operator has that store any more. */
     public void resume(HeldRecord held, LogRecord raw, Derivation derivation) {
         Optional<RecordMetadata> origin = Optional.ofNullable(held.source())
-                .filter(any -> held.offset() >= 0)
+                .filter(_ -> held.offset() >= 0)
                 .map(source -> new SourceRecord(source, held.offset()));
         Function<Header[], HeldResult> withHeaders =
                 headers -> new HeldResult(new byte[0], raw.key(), raw.value(), raw.timestamp(), headers, origin);

@@ -90,7 +90,7 @@ public final class NodeContext extends TaskWideContext
 
     private long forwarded;
     private boolean hasCache;
-    private Consumer<int[]> cachePrefetch = hashes -> {};
+    private Consumer<int[]> cachePrefetch = _ -> {};
 
     private TableWrites.@Nullable Declared table;
     private Map<String, Consumer<HeldResult>> releases = Map.of();
@@ -371,7 +371,7 @@ public final class NodeContext extends TaskWideContext
         return task.cursor()
                 .recordMetadata()
                 .or(Dialect.CURRENT::metadataWithoutRecord)
-                .map(any -> recordContext());
+                .map(_ -> recordContext());
     }
 
     @Override

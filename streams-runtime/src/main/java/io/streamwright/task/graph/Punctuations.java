@@ -241,9 +241,7 @@ public final class Punctuations implements TransactionalState {
         }
         Map<Cadence, List<Schedule>> byCadence = new LinkedHashMap<>();
         for (Schedule schedule : made) {
-            byCadence
-                    .computeIfAbsent(schedule.cadence, any -> new ArrayList<>())
-                    .add(schedule);
+            byCadence.computeIfAbsent(schedule.cadence, _ -> new ArrayList<>()).add(schedule);
         }
         Map<Cadence, Long> savedByPosition = savedByPosition(made, saved);
         Map<String, Long> dueTimes = new HashMap<>();
@@ -276,7 +274,7 @@ public final class Punctuations implements TransactionalState {
     /** Without a start time, members differ only by the time that {@code init} took, and none may run early. */
     private static long firstMs(List<Schedule> members) {
         LongStream firsts = members.stream().mapToLong(member -> member.dueMs);
-        return (members.get(0).cadence.phaseMs.isEmpty() ? firsts.max() : firsts.min()).orElseThrow();
+        return (members.getFirst().cadence.phaseMs.isEmpty() ? firsts.max() : firsts.min()).orElseThrow();
     }
 
     private long begin(Series begun, List<Schedule> members) {
@@ -383,7 +381,7 @@ public final class Punctuations implements TransactionalState {
         long nextMs = Long.MAX_VALUE;
 
         void add(Schedule schedule) {
-            byNode.computeIfAbsent(schedule.cadence.node, any -> new TreeSet<>(this::compare))
+            byNode.computeIfAbsent(schedule.cadence.node, _ -> new TreeSet<>(this::compare))
                     .add(schedule);
             nextMs = Math.min(nextMs, schedule.dueMs);
         }

@@ -28,7 +28,7 @@ public final class SharedWork {
     }
 
     <T> T of(String node, Class<T> type, Supplier<T> factory) {
-        return type.cast(byNode.computeIfAbsent(node, any -> factory.get()));
+        return type.cast(byNode.computeIfAbsent(node, _ -> factory.get()));
     }
 
     /** Returns the executor of one operator or sink. */

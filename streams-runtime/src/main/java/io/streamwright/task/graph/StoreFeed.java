@@ -89,7 +89,7 @@ public final class StoreFeed {
         this.context = context;
         this.handlers = new FeedHandlers(handlers, output, context.environment().clock());
         this.graph = new ProcessorGraph(part, context, output, faults(), defaultExtractor);
-        this.source = graph.source(part.nodes().get(0).name());
+        this.source = graph.source(part.nodes().getFirst().name());
         this.outages = new OutageCheck(samples, context.environment().clock());
     }
 
@@ -177,7 +177,8 @@ public final class StoreFeed {
         List<LogRecord> batch = fetched.records();
         partitionTime = partitionTimes.getOrDefault(partition, TaskTime.UNKNOWN);
         handlers.passed(
-                partition, batch.isEmpty() ? fetched.nextOffset() : batch.get(0).offset());
+                partition,
+                batch.isEmpty() ? fetched.nextOffset() : batch.getFirst().offset());
         int done = 0;
         while (done < Math.min(batch.size(), maxRecords)) {
             LogRecord raw = batch.get(done);

@@ -335,7 +335,7 @@ public final class TableWrites {
             if (writer.isPresent() && responders.add(writer.get())) {
                 excludedByWriter.clear();
             }
-            return excludedByWriter.computeIfAbsent(writer, any -> outlet.excludedFor(writer, responders));
+            return excludedByWriter.computeIfAbsent(writer, _ -> outlet.excludedFor(writer, responders));
         }
 
         /** The wall clock of a punctuation would close windows. Only where Kafka Streams forwards a plain row does it keep that time. */

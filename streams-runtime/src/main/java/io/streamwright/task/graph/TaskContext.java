@@ -213,7 +213,7 @@ public final class TaskContext implements TransactionalState {
 
     /** Returns the task's read-only view of a global store; empty if there is none of that name. */
     Optional<StateStore> globalStore(String name) {
-        return readGlobals.computeIfAbsent(name, any -> globals.apply(name, new TaskWideContext(this)));
+        return readGlobals.computeIfAbsent(name, _ -> globals.apply(name, new TaskWideContext(this)));
     }
 
     void countCachedUpdate() {

@@ -65,7 +65,7 @@ public final class TaskWatch {
     public synchronized Optional<String> sampleOperator() {
         look().flatMap(Sighting::operator).ifPresent(operator -> {
             if (sightings.merge(operator, 1, Integer::sum) == MAX_SIGHTINGS) {
-                sightings.replaceAll((any, count) -> count / 2);
+                sightings.replaceAll((_, count) -> count / 2);
             }
         });
         return sightings.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);

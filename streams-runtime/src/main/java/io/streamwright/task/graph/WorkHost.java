@@ -42,7 +42,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     private final GraphNode node;
     private final RecordFaults faults;
 
-    private LongPredicate hasCaughtUp = wallClockMs -> true;
+    private LongPredicate hasCaughtUp = _ -> true;
 
     // Volatile: read by metrics.
     private volatile @Nullable OperatorWork work;

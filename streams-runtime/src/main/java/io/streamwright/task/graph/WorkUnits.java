@@ -132,7 +132,7 @@ public final class WorkUnits {
         if (earlier == EarlierEffects.UNCOMMITTED || (!task.cursor().undoLog().rollBack() && hasEffects)) {
             task.setbacks()
                     .verdicts()
-                    .add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
+                    .add(new Verdict(id.get(), skips.getFirst().error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
         task.clocks().resetToMark();

@@ -100,7 +100,7 @@ public final class GapFinder {
     private long recordAgeOf(FetchedRecords batch) {
         return batch.records().isEmpty()
                 ? 0
-                : Math.max(0, clock.nowMs() - batch.records().get(0).timestamp());
+                : Math.max(0, clock.nowMs() - batch.records().getFirst().timestamp());
     }
 
     private void noteEnd(boolean isAtEnd) {

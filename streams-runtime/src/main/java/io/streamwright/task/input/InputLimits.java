@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 public record InputLimits(
         Predicate<String> isLimited, Map<TopicPartition, Long> endOffsets, Set<String> intermediate, boolean areFinal) {
     public static final long NO_END = Long.MAX_VALUE;
-    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), Set.of(), false);
+    public static final InputLimits NONE = new InputLimits(_ -> false, Map.of(), Set.of(), false);
 
     public InputLimits {
         endOffsets = Map.copyOf(endOffsets);

@@ -82,7 +82,7 @@ public final class OffsetValues {
     /** Returns the merged entries, which must not be changed. */
     public static OffsetValues union(List<OffsetValues> all) {
         if (all.size() == 1) {
-            return all.get(0);
+            return all.getFirst();
         }
         var merged = new OffsetValues();
         all.forEach(merged::merge);

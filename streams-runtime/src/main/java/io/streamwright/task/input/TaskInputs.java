@@ -62,7 +62,7 @@ public final class TaskInputs {
             int maxBufferedRecords) {
         this.task = task;
         this.queues = queues;
-        this.finders = Maps.toMap(queues.all(), any -> newFinder.get());
+        this.finders = Maps.toMap(queues.all(), _ -> newFinder.get());
         this.startOffsets = startOffsets;
         this.topicIds = new InputTopicIds(queues, input.lookups(), startOffsets::isChosen);
         this.input = input;
@@ -217,7 +217,7 @@ public final class TaskInputs {
                 lost.remove(partition);
             } else if (queue.size() == 0 && !(queue.isSuspended() && queue.hidden() > 0)) {
                 CompletableFuture<Long> reset =
-                        resets.computeIfAbsent(partition, any -> lookUpReset(partition, gap.offset()));
+                        resets.computeIfAbsent(partition, _ -> lookUpReset(partition, gap.offset()));
                 if (reset.isDone()) {
                     lost.remove(partition);
                     resets.remove(partition);

@@ -205,7 +205,7 @@ public final class Mirrors {
             if (last == null || (last.result().isDone() && last.expiresAtNanos() - host.nanoTime() <= 0)) {
                 last = new Lookup(host.nanoTime() + POLL_NANOS, calls.submit(this::read));
             }
-            var _ = last.result().whenComplete((result, failure) -> host.wake());
+            var _ = last.result().whenComplete((_, _) -> host.wake());
             return last;
         }
 

@@ -114,7 +114,7 @@ public final class SinkDelivery implements OperatorWork {
                 () -> new Shared(
                         new SinkCalls(
                                 services.blockingCalls(),
-                                topic.sinks().get(0).sink().concurrency()),
+                                topic.sinks().getFirst().sink().concurrency()),
                         new EarlierTopics(topic, partition.topic()),
                         ConcurrentHashMap.newKeySet()));
         this.session = new SinkSession(shared.calls(), topic, partition);
@@ -132,7 +132,7 @@ public final class SinkDelivery implements OperatorWork {
         CompletableFuture<Long> end = lookups.offset(partition, OffsetQuery.END);
         await(
                 CompletableFuture.allOf(id, start, end),
-                done -> opened(
+                _ -> opened(
                         sinks,
                         new StartPositions.Bounds(
                                 new Lineage(task.topicId(id.join(), startOffset).toString()),
@@ -195,7 +195,7 @@ public final class SinkDelivery implements OperatorWork {
                 new FormerTopic.Position(
                         generation, sink.position().orElseThrow().offset()));
         return new SinkSession.Opened(
-                sink.sink(), Optional.of(log.at(task.former().get(0).copiedBelow())), false);
+                sink.sink(), Optional.of(log.at(task.former().getFirst().copiedBelow())), false);
     }
 
     private void goBack(long offset) {
@@ -233,7 +233,7 @@ public final class SinkDelivery implements OperatorWork {
                 && !lineage.after(lastSettled).equals(position.lineage())) {
             starts.refuseUnlessAccepted(topic.name(), Lineage.logWasRestored(position));
             position = new SinkPosition(startOffset, lineage.topicId());
-            sinkStarts.replaceAll((sink, offset) -> startOffset);
+            sinkStarts.replaceAll((_, _) -> startOffset);
             replacesPosition = true;
             lastSettled = null;
             unwritten.remove(unwritten.size());

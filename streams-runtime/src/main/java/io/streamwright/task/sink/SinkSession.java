@@ -132,7 +132,7 @@ final class SinkSession {
     }
 
     private SinkSystem system() {
-        return topic.sinks().get(0).sink().system().orElseThrow();
+        return topic.sinks().getFirst().sink().system().orElseThrow();
     }
 
     private <T> CompletableFuture<T> start(Supplier<T> call) {
@@ -159,8 +159,7 @@ final class SinkSession {
     void close() {
         isClosed = true;
         calls.taskClosed();
-        var _ = last.whenComplete(
-                (result, failure) -> calls.execute(() -> writers.values().forEach(this::closeWriter)));
+        var _ = last.whenComplete((_, _) -> calls.execute(() -> writers.values().forEach(this::closeWriter)));
     }
 
     private void closeWriter(SinkWriter<?, ?> writer) {

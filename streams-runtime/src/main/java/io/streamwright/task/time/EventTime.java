@@ -414,9 +414,9 @@ public final class EventTime implements TableGate.Upstream {
             clocks.readInputs();
             long number = lastOutputNumber() + 1;
             outputs.forEach(output -> output.advance(number, sharedNewestMs(output), owesResults()));
-            awaited.stream().filter(any -> !owesResults()).forEach(InputTime::passed);
+            awaited.stream().filter(_ -> !owesResults()).forEach(InputTime::passed);
             if (!clocks.isHeld()) {
-                processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
+                processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(_ -> true));
             }
         }
         if (needsReadings) {
@@ -591,8 +591,8 @@ public final class EventTime implements TableGate.Upstream {
                 watermarkMs().orElse(UNKNOWN),
                 first(clocks.clocks(), clock -> clock.pending(labels), TimeStatus.Pending::dueMs),
                 first(topics, TopicProgress::lagging, TimeStatus.Writer::timeMs),
-                first(topics, TopicProgress::silent, TimeStatus.Writer::timeMs).filter(any -> canInputsAdvance()),
-                progress.failure().or(() -> first(topics, TopicProgress::failure, any -> 0)));
+                first(topics, TopicProgress::silent, TimeStatus.Writer::timeMs).filter(_ -> canInputsAdvance()),
+                progress.failure().or(() -> first(topics, TopicProgress::failure, _ -> 0)));
     }
 
     private static <T, R> Optional<R> first(Collection<T> all, Function<T, Optional<R>> find, ToLongFunction<R> order) {
@@ -644,6 +644,6 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     private boolean isBusy() {
-        return clocks.isHeld() || clocks.work(any -> true).stream().anyMatch(OperatorWork::isBusy);
+        return clocks.isHeld() || clocks.work(_ -> true).stream().anyMatch(OperatorWork::isBusy);
     }
 }

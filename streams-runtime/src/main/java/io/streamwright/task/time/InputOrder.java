@@ -56,7 +56,7 @@ final class InputOrder {
         return sources.size() == 1
                 && topology.sinks().stream()
                         .flatMap(sink -> sink.topic().stream())
-                        .noneMatch(sources.get(0)::reads)
+                        .noneMatch(sources.getFirst()::reads)
                 && path.stream()
                         .noneMatch(node -> node instanceof ProcessorNode processor
                                 && processor.work().isBuiltIn()

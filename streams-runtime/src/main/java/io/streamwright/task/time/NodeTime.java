@@ -353,7 +353,7 @@ public final class NodeTime {
     /** Notes a store of this node that expires entries by time. The first of its users writes it. */
     void sharesStore(List<NodeTime> users) {
         storeUsers.addAll(users);
-        storeWriters.add(users.get(0));
+        storeWriters.add(users.getFirst());
         storeWriters.remove(this);
     }
 

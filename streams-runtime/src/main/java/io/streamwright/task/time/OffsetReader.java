@@ -85,7 +85,7 @@ final class OffsetReader {
         offsets(Set.copyOf(uncommitted), OffsetQuery.START, newFailures)
                 .forEach((partition, start) -> positions.put(partition, new Position(start, CommittedTime.NONE)));
         Maps.filterKeys(newFailures, topic -> !failures.containsKey(topic))
-                .forEach((topic, cause) -> LOG.warn("event time waits for the offsets of {}", cause));
+                .forEach((_, cause) -> LOG.warn("event time waits for the offsets of {}", cause));
         failures = newFailures;
         Set<String> grown = addedPartitions.check(
                 Maps.filterKeys(layout.sourcePartitionCounts, topic -> !failures.containsKey(topic)),
@@ -135,9 +135,9 @@ final class OffsetReader {
         }
         CompletableFuture<?>[] all = results.toArray(CompletableFuture<?>[]::new);
         try {
-            CompletableFuture.anyOf(all).handle((first, failure) -> true).get();
+            CompletableFuture.anyOf(all).handle((_, _) -> true).get();
             CompletableFuture.allOf(all)
-                    .handle((none, failure) -> true)
+                    .handle((_, _) -> true)
                     .completeOnTimeout(false, SLOW_MS, TimeUnit.MILLISECONDS)
                     .get();
         } catch (InterruptedException e) {

@@ -105,7 +105,7 @@ public final class OperatorClocks {
         paused |= isBehind; // it must catch up, and finish any emission, before the task takes a record
         long unsavedMs = isBehind ? loggedMs : newestMs;
         return clocks.computeIfAbsent(
-                name, any -> new SharedClock(this, name, newestMs, unsavedMs, earliestResult, committed));
+                name, _ -> new SharedClock(this, name, newestMs, unsavedMs, earliestResult, committed));
     }
 
     void operatorsChanged() {

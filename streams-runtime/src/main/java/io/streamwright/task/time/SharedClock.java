@@ -295,7 +295,7 @@ final class SharedClock implements OperatorClock {
 
     @Override
     public long note(String name) {
-        return notes.computeIfAbsent(name, any -> committed.get(key + "/" + name));
+        return notes.computeIfAbsent(name, _ -> committed.get(key + "/" + name));
     }
 
     @Override

@@ -99,7 +99,7 @@ record TimedNodes(
                 usesTime,
                 shared,
                 new TimeTable(columns),
-                node -> depths.computeIfAbsent(node, any -> depthOf(node, topology)),
+                node -> depths.computeIfAbsent(node, _ -> depthOf(node, topology)),
                 Suppliers.memoize(() -> InputOrder.fixedIn(subTopology, topology)));
     }
 

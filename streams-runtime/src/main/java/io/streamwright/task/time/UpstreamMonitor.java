@@ -82,7 +82,7 @@ public final class UpstreamMonitor {
     private BooleanSupplier ignoresSilence = () -> false;
 
     private volatile WatermarkLayout layout;
-    private volatile BiPredicate<TaskSpec, OffsetValues> owesRows = (task, committed) -> false;
+    private volatile BiPredicate<TaskSpec, OffsetValues> owesRows = (_, _) -> false;
     private volatile Progress latest = Progress.NONE;
     private volatile long readAtMs = Long.MIN_VALUE;
     private volatile long changedAtMs;

@@ -98,8 +98,8 @@ final class WatermarkLayout {
         inputs.forEach(input -> add(input.topic()));
         boolean isOrdered = all.size() == 1
                 && inputs.size() == 1
-                && filling.stream().noneMatch(task -> task.id().equals(all.get(0).task))
-                && !timed(all.get(0).task).heldTopics().contains(topic)
+                && filling.stream().noneMatch(task -> task.id().equals(all.getFirst().task))
+                && !timed(all.getFirst().task).heldTopics().contains(topic)
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
         boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
         Set<TopicPartition> sources = sourcesOf(inputs);
@@ -153,7 +153,7 @@ final class WatermarkLayout {
                     task,
                     OffsetValues.union(
                             own.stream().map(one -> one.time().saved()).toList()))) {
-                task.inputs().keySet().forEach(input -> positions.computeIfPresent(input, (any, one) -> one.busy()));
+                task.inputs().keySet().forEach(input -> positions.computeIfPresent(input, (_, one) -> one.busy()));
             }
         }
     }

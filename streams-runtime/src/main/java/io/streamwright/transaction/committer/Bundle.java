@@ -59,6 +59,6 @@ class Bundle {
 
     @Override
     public String toString() {
-        return commits.size() == 1 ? "task " + commits.get(0).task : commits.size() + " tasks";
+        return commits.size() == 1 ? "task " + commits.getFirst().task : commits.size() + " tasks";
     }
 }

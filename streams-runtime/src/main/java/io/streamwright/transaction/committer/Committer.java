@@ -308,7 +308,7 @@ final class Committer implements SteppedLoop {
         state = next;
         call = started;
         dueMs = untilMs;
-        var _ = started.whenComplete((result, failure) -> wake.run());
+        var _ = started.whenComplete((_, _) -> wake.run());
     }
 
     private void checkProgress(long nowMs) {

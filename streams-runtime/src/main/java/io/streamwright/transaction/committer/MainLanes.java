@@ -43,7 +43,7 @@ final class MainLanes {
     }
 
     MainLane first() {
-        return lanes.get(0);
+        return lanes.getFirst();
     }
 
     int workers() {

@@ -66,7 +66,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         this.loops = loops;
         this.onClose = onClose;
         this.queue = new CommitQueue(Gathering::new, cost, MainLanes.Limits.UNDIVIDED, shared::nowMs, List.of(signal));
-        this.openings = new TaskOpenings(shared, none -> {}, signal::raise);
+        this.openings = new TaskOpenings(shared, _ -> {}, signal::raise);
         this.committer = new Committer(
                 0,
                 new OwnId(load),
@@ -146,7 +146,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         /** Whether a marker may be missing. Readers then wait for it, even if the task has nothing more to commit. */
         private boolean isUnsettled;
 
-        private String current = ids.get(0);
+        private String current = ids.getFirst();
 
         OwnId(WriterLoad load) {
             this.load = load;
@@ -190,10 +190,10 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
             try {
                 return shared.support().openSharedWriter(shared.settings().writer(current, load));
             } catch (TransactionalIdAuthorizationException denied) {
-                if (current.equals(ids.get(0))) {
+                if (current.equals(ids.getFirst())) {
                     throw denied;
                 }
-                current = ids.get(0); // ACLs may name each task's id, and the doubt will pass
+                current = ids.getFirst(); // ACLs may name each task's id, and the doubt will pass
                 throw new TimeoutException(
                         "transactional id " + current + " is in doubt, and has no spare: " + denied.getMessage(),
                         denied);

@@ -98,7 +98,7 @@ final class TaskCommit {
             }
         }
         reaction.complete(true);
-        return outcome.handle((result, failure) -> !isClaimed());
+        return outcome.handle((_, _) -> !isClaimed());
     }
 
     synchronized boolean isClaimed() {

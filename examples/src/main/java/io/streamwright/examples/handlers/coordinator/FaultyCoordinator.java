@@ -115,7 +115,7 @@ public final class FaultyCoordinator implements LogProvider, AutoCloseable {
 
         private TransactionMetadata stored() {
             Map<String, TransactionMetadata> transactions = new HashMap<>();
-            storage.forEach(StateTable.TRANSACTIONS, (key, value) -> {
+            storage.forEach(StateTable.TRANSACTIONS, (_, value) -> {
                 if (CoordinatorRecordCodec.decode(value) instanceof CoordinatorRecord.IdUpdated update) {
                     transactions.put(update.metadata().transactionalId(), update.metadata());
                 }

@@ -215,7 +215,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                     .orElseGet(() -> NetworkFailures.isIn(unreadable))) {
                 throw unreadable;
             }
-            return outcome -> {
+            return _ -> {
                 throw unreadable;
             };
         }

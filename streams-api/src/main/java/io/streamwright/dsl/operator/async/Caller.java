@@ -61,8 +61,8 @@ public interface Caller<K extends @Nullable Object, V extends @Nullable Object> 
     /** Returns the caller of a function that starts a call for one record. */
     static <K extends @Nullable Object, V extends @Nullable Object> Caller<K, V> of(
             AsyncMapper.WithCall<? super K, ? super V, ?> mapper) {
-        return (records, blocking, outcome) -> {
-            AsyncCall<K, V> call = records.get(0);
+        return (records, _, outcome) -> {
+            AsyncCall<K, V> call = records.getFirst();
             return StageControl.await(
                     mapper.apply(call.key(), call.value(), call), Collections::singletonList, outcome);
         };
@@ -71,7 +71,7 @@ public interface Caller<K extends @Nullable Object, V extends @Nullable Object> 
     /** Returns the caller of a function that starts a call for several records. */
     static <K extends @Nullable Object, V extends @Nullable Object> Caller<K, V> ofBatches(
             BatchMapper<K, V, ?> mapper) {
-        return (records, blocking, outcome) ->
+        return (records, _, outcome) ->
                 StageControl.await(mapper.apply(records), results -> (List<?>) results, outcome);
     }
 
@@ -79,7 +79,7 @@ public interface Caller<K extends @Nullable Object, V extends @Nullable Object> 
     static <K extends @Nullable Object, V extends @Nullable Object> Caller<K, V> ofBlocking(
             BlockingMapper.WithCall<? super K, ? super V, ?> mapper) {
         return (records, blocking, outcome) -> {
-            AsyncCall<K, V> call = records.get(0);
+            AsyncCall<K, V> call = records.getFirst();
             AtomicReference<@Nullable Object> result = new AtomicReference<>();
             AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
             var task = new FutureTask<>(

@@ -26,7 +26,7 @@ public final class MovedCalls {
     /** Takes the {@code put} of an empty store for each new partition. */
     public MovedCalls(List<BiConsumer<Integer, byte[]>> stores) {
         this.targets = stores.stream()
-                .map(put -> new NumberedRows(number -> null, (number, row) -> put.accept(number, requireNonNull(row))))
+                .map(put -> new NumberedRows(_ -> null, (number, row) -> put.accept(number, requireNonNull(row))))
                 .toList();
     }
 
@@ -48,7 +48,7 @@ public final class MovedCalls {
     }
 
     static Stream<byte[]> wholeRows(Map<Integer, byte[]> store) {
-        var rows = new NumberedRows(store::get, (number, row) -> {});
+        var rows = new NumberedRows(store::get, (_, _) -> {});
         return store.entrySet().stream().flatMap(row -> rows.load(row.getKey(), row.getValue()).stream());
     }
 }

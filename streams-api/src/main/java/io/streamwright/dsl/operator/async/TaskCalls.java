@@ -58,8 +58,8 @@ final class TaskCalls implements OperatorWork.Lasting {
             return fresh;
         }
         List<Attempts> ofKey = unclaimedByKey.get(keyOf(entry));
-        if (!ofKey.isEmpty() && entry.callId.equals(ofKey.get(0).entry.callId)) {
-            if (ofKey.get(0).stage != Stage.SPENT) {
+        if (!ofKey.isEmpty() && entry.callId.equals(ofKey.getFirst().entry.callId)) {
+            if (ofKey.getFirst().stage != Stage.SPENT) {
                 Attempts kept = ofKey.remove(0);
                 entry.sinceNanos = kept.entry.sinceNanos;
                 kept.entry = entry;
@@ -155,6 +155,6 @@ final class TaskCalls implements OperatorWork.Lasting {
     @Override
     public void close() {
         account.close();
-        running.abandonIf(any -> true);
+        running.abandonIf(_ -> true);
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Combiner(
         AggregateStep<Object, Object, Object> adding, Merger<Object, Object> merger, boolean isDeclared) {
     public static final Combiner COUNT = new Combiner(
-            untyped(AggregateStep.counting()), (key, count, partial) -> (Long) count + (Long) partial, false);
+            untyped(AggregateStep.counting()), (_, count, partial) -> (Long) count + (Long) partial, false);
 
     /** Returns the combiner of a reducer; empty unless it is declared combinable. */
     @SuppressWarnings({"unchecked", "NullAway"}) // types were checked at the DSL call
@@ -28,7 +28,7 @@ public record Combiner(
         }
         Reducer<Object> declared = (Reducer<Object>) reducer;
         return Optional.of(
-                new Combiner(AggregateStep.adding(declared), (key, one, other) -> declared.apply(one, other), true));
+                new Combiner(AggregateStep.adding(declared), (_, one, other) -> declared.apply(one, other), true));
     }
 
     /** Returns the combiner of an aggregator; empty unless it is declared combinable. */

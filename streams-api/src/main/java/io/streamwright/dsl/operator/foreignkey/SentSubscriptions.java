@@ -66,7 +66,7 @@ public final class SentSubscriptions {
 
     /** Returns the calling task's subscriptions. It forgets the earlier ones, because an aborted transaction may have undone them. */
     synchronized Recent reset(ProcessingContext context) {
-        Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), any -> new Recent());
+        Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), _ -> new Recent());
         recent.forget(context.currentSystemTimeMs());
         recent.demanders = newHashFunction();
         return recent;

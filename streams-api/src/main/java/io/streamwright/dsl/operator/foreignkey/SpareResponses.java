@@ -50,12 +50,12 @@ final class SpareResponses {
         expected.merge(
                 key,
                 new Expected(row, 1, recent[slotOf(key)]),
-                (old, any) -> new Expected(row, old.repeats + 1, old.previous));
+                (old, _) -> new Expected(row, old.repeats + 1, old.previous));
     }
 
     /** Forgets the renewals for other values of a row, whose responses will be stale. */
     void keepOnly(Bytes key, @Nullable RowHash row) {
-        expected.computeIfPresent(key, (any, old) -> Objects.equals(old.row, row) ? old : null);
+        expected.computeIfPresent(key, (_, old) -> Objects.equals(old.row, row) ? old : null);
     }
 
     void forget(Bytes key) {

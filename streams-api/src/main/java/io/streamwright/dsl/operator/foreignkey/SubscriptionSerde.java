@@ -39,7 +39,7 @@ public final class SubscriptionSerde implements Serde<Subscription>, OperatorRow
 
     @Override
     public Serializer<Subscription> serializer() {
-        return (topic, subscription) -> subscription == null ? null : bytes(subscription);
+        return (_, subscription) -> subscription == null ? null : bytes(subscription);
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class TopicPartitioners {
      */
     public static <K extends @Nullable Object> StreamPartitioner<K, SubscriptionResponse<?>> ofResponses(
             @Nullable StreamPartitioner<K, Void> given) {
-        return given == null ? (topic, key, response, count) -> origin(response) : new ByKey<>(given);
+        return given == null ? (_, _, response, _) -> origin(response) : new ByKey<>(given);
     }
 
     private static Optional<Set<Integer>> origin(SubscriptionResponse<?> response) {

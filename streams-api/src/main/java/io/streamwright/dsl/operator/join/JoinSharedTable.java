@@ -43,7 +43,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     private final Map<Bytes, Sides> collected = new LinkedHashMap<>();
 
     /** Asks for a record once the shared table's update has reached both sides; false if it is forwarding none. */
-    private Predicate<Record<?, ?>> afterSharedTable = record -> false;
+    private Predicate<Record<?, ?>> afterSharedTable = _ -> false;
 
     private JoinSharedTable(JoinTables.Rule rule, String keyStore, TableRole role) {
         this.rule = rule;
@@ -81,7 +81,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
             byte[] id = TableStores.serialized(TableStores.upstream(context(), keyStore))
                     .row(record.key())
                     .id();
-            collected.computeIfAbsent(Bytes.wrap(id), any -> new Sides()).add(update);
+            collected.computeIfAbsent(Bytes.wrap(id), _ -> new Sides()).add(update);
         } else {
             emit(update.side.join(update.record));
         }

@@ -163,7 +163,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * @param buffer the store name of the suppression buffer
      */
     public TableLookup<K, V> unforwardedIn(String buffer) {
-        return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, moment, given) -> {
+        return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, _, given) -> {
             @SuppressWarnings("unchecked") // the buffer was built for this table
             var waiting = (TimeOrderedBuffer<K, V>) TableStores.upstream(context, buffer);
             // Cached updates have not reached the buffer yet, so they are hidden for either Moment.

@@ -29,7 +29,7 @@ public record WindowRetention(String holder, List<WindowedTable> lookedUp, Optio
      */
     public void update(ProcessingContext context) {
         for (WindowedTable table : lookedUp) {
-            long endMs = input.isEmpty() ? -1 : input.get().settledEndMs(context, any -> true);
+            long endMs = input.isEmpty() ? -1 : input.get().settledEndMs(context, _ -> true);
             if (TableStores.upstream(context, table.store()) instanceof ExpiringStore store) {
                 store.retainFrom(holder, table.closing().firstEndingAfter().applyAsLong(endMs));
             }

@@ -33,12 +33,12 @@ public final class FilterRecords<K extends @Nullable Object, V extends @Nullable
 
     /** Forwards the records with a non-null key. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> keyed() {
-        return () -> new FilterRecords<>((key, value) -> key != null, true, true);
+        return () -> new FilterRecords<>((key, _) -> key != null, true, true);
     }
 
     /** Forwards all records. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> all() {
-        return () -> new FilterRecords<>((key, value) -> true, true, false);
+        return () -> new FilterRecords<>((_, _) -> true, true, false);
     }
 
     @Override

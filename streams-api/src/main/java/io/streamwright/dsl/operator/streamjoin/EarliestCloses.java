@@ -17,7 +17,7 @@ final class EarliestCloses {
     private final Map<StateStore, EarliestClose> byStore = Collections.synchronizedMap(new WeakHashMap<>());
 
     EarliestClose of(StateStore store) {
-        return byStore.computeIfAbsent(store, any -> new EarliestClose());
+        return byStore.computeIfAbsent(store, _ -> new EarliestClose());
     }
 
     /**

@@ -84,7 +84,7 @@ final class SlowestInput {
             long heldEndMs = upstream.settledEndMs(context, SlowestInput::holdsResults);
             endMs = Math.max(endMs, Longs.min(maxEndMs, heldEndMs, clock.closedEndMs()));
         }
-        if (endMs > upstream.settledEndMs(context, any -> true)) {
+        if (endMs > upstream.settledEndMs(context, _ -> true)) {
             context.closed(buffer, endMs);
         }
         return endMs;

@@ -72,7 +72,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         TimeOrderedBuffer<K, V> opened = context.getStateStore(rule.store);
         buffer = opened;
         clock = Clocks.open(context, rule.store, opened.streamTimeMs(), this::earliestResult, () -> emitByTime(opened));
-        clock.holdsResultsUntil(any ->
+        clock.holdsResultsUntil(_ ->
                 opened.records() > 0 ? LongMath.saturatedAdd(opened.firstTimeMs(), rule.waitMs) : OperatorClock.NONE);
         if (!rule.untilWindowCloses) {
             clock.acceptsOldRecords();

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.transform;
 
-
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
@@ -54,8 +53,7 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
         return stores.isEmpty()
                 ? null
                 : calls.computeIfAbsent(
-                        OperatorNotes.of(context).taskStore(stores.iterator().next()),
-                        any -> new RepeatedCalls(stores));
+                        OperatorNotes.of(context).taskStore(stores.iterator().next()), _ -> new RepeatedCalls(stores));
     }
 
     @Override

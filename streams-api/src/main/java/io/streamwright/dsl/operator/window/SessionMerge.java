@@ -22,7 +22,7 @@ public record SessionMerge<K, A>(Initializer<@Nullable A> initial, Merger<? supe
     /** Merges sessions with the reducer, starting from null. */
     public static <K, A> SessionMerge<K, A> reducing(Reducer<A> reducer) {
         Initializer<@Nullable A> nothing = () -> null;
-        Merger<K, @Nullable A> merger = (key, one, two) -> one == null || two == null ? two : reducer.apply(one, two);
+        Merger<K, @Nullable A> merger = (_, one, two) -> one == null || two == null ? two : reducer.apply(one, two);
         return new SessionMerge<>(nothing, merger);
     }
 }

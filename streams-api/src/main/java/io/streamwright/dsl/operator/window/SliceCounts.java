@@ -76,7 +76,7 @@ final class SliceCounts<K, V extends @Nullable Object> {
                 lastWindows = List.copyOf(windows.windowsFor(record.timestamp()).values());
             }
             count = new Count<>(key, lastWindows);
-            rows.checkKey(key, count.windows.get(0));
+            rows.checkKey(key, count.windows.getFirst());
             held.put(cell, count);
             notes.countCachedUpdate();
             notes.addDeferredBytes(bytesPerCount);
@@ -111,7 +111,7 @@ final class SliceCounts<K, V extends @Nullable Object> {
     private void add(Count<K> count) {
         Record<K, Long> records = new Record<>(count.key, count.records, count.timestamp, count.headers);
         for (Window window : count.windows) {
-            rows.add(records, window, (key, more, before) -> before == null ? more : Long.valueOf(before + more));
+            rows.add(records, window, (_, more, before) -> before == null ? more : Long.valueOf(before + more));
         }
     }
 

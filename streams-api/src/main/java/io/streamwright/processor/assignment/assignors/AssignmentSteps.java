@@ -33,7 +33,7 @@ final class AssignmentSteps {
     static Map<ProcessId, KafkaStreamsAssignment> of(ApplicationState application, Map<TaskId, ProcessId> homes) {
         Map<ProcessId, KafkaStreamsAssignment> assignments = new TreeMap<>();
         StandbyPlacement.addMissing(application, assignments);
-        homes.forEach((task, process) -> assignments.computeIfPresent(process, (id, assignment) -> {
+        homes.forEach((task, process) -> assignments.computeIfPresent(process, (_, assignment) -> {
             assignment.assignTask(new AssignedTask(task, AssignedTask.Type.ACTIVE));
             return assignment;
         }));
@@ -90,7 +90,7 @@ final class AssignmentSteps {
             result.keySet().stream()
                     .findFirst()
                     .ifPresent(first -> result.computeIfPresent(
-                            first, (id, assignment) -> assignment.withFollowupRebalance(followUp)));
+                            first, (_, assignment) -> assignment.withFollowupRebalance(followUp)));
         }
         return new TaskAssignment(result.values());
     }

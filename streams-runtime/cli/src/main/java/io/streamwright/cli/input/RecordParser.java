@@ -137,7 +137,7 @@ public final class RecordParser {
         Consumer<InputRecord> consumer = record -> {
             Optional.ofNullable(record.key())
                     .flatMap(Numbers::wholeInOtherForm)
-                    .filter(whole -> !hasOddKey.getAndSet(true))
+                    .filter(_ -> !hasOddKey.getAndSet(true))
                     .ifPresent(whole ->
                             warnings.accept(text.atLine("as text, the key " + record.key() + " differs from the key "
                                     + whole + "; if such keys are ids, export them as whole numbers")));

@@ -34,8 +34,8 @@ public final class Launcher {
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setUsageHelpLongOptionsMaxWidth(OPTION_WIDTH)
                 .setExecutionStrategy(Launcher::execute)
-                .setParameterExceptionHandler((invalid, arguments) -> reportInvalid(invalid))
-                .setExecutionExceptionHandler((failure, command, parsed) -> reportFailure(failure, command))
+                .setParameterExceptionHandler((invalid, _) -> reportInvalid(invalid))
+                .setExecutionExceptionHandler((failure, command, _) -> reportFailure(failure, command))
                 .execute(args);
         streams.out().flush();
         return exitCode;
@@ -104,7 +104,7 @@ public final class Launcher {
         if (invalid instanceof UnmatchedArgumentException unmatched
                 && !unmatched.isUnknownOption()
                 && !command.getSubcommands().isEmpty()) {
-            err.println("unknown command '" + unmatched.getUnmatched().get(0) + "'; the commands are "
+            err.println("unknown command '" + unmatched.getUnmatched().getFirst() + "'; the commands are "
                     + String.join(", ", command.getSubcommands().keySet()));
             unmatched.getSuggestions().stream()
                     .findFirst()

@@ -102,7 +102,7 @@ final class CleaningPass {
      * last stable offset.
      */
     BatchAge ageAt(long offset) {
-        return ageOf(read(offset, offset + 1).get(0));
+        return ageOf(read(offset, offset + 1).getFirst());
     }
 
     boolean hasReached(BatchAge age, long limitMs) {

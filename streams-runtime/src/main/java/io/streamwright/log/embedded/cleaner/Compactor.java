@@ -150,7 +150,7 @@ final class Compactor {
 
         private void rewrite(List<RecordBatch> chunk) {
             CompactedBatches output = new CompactedBatches(
-                    chunk.get(0).baseOffset(), pass.policy().expiryPeriodMs());
+                    chunk.getFirst().baseOffset(), pass.policy().expiryPeriodMs());
             boolean losesRecords = false;
             for (RecordBatch batch : chunk) {
                 List<LogRecord> kept = survivors(batch);

@@ -55,7 +55,7 @@ public record CleanPartition(PartitionKey key, TopicSpec topic, CleanerCheckpoin
             HostedPartition partition = log.state().partition(id);
             long endOffset = batches.getLast().nextOffset();
             StorageWrite write = log.groupCommit().write();
-            write.dropBatches(partition.key(), batches.get(0).baseOffset(), endOffset, replacedBytes);
+            write.dropBatches(partition.key(), batches.getFirst().baseOffset(), endOffset, replacedBytes);
             batches.forEach(batch -> write.append(partition.key(), batch));
             partition.view().evictBefore(endOffset);
             partition.checkpoint(partition

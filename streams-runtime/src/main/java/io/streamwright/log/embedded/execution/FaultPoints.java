@@ -10,7 +10,7 @@ import io.streamwright.log.embedded.protocol.MarkerOutcome;
  */
 public interface FaultPoints {
     /** Injects no faults. */
-    FaultPoints NONE = point -> {};
+    FaultPoints NONE = _ -> {};
 
     /** Called when the loop reaches a fault point. */
     void reached(FaultPoint point);

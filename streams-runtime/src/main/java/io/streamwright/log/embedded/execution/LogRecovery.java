@@ -59,9 +59,8 @@ final class LogRecovery {
         LogState state = new LogState(limits);
         LogRecovery recovery = new LogRecovery(storage, topics);
         storage.forEach(
-                StateTable.TRANSACTIONS,
-                (key, value) -> state.coordinator().apply(CoordinatorRecordCodec.decode(value)));
-        storage.forEach(StateTable.GROUPS, (key, value) -> {
+                StateTable.TRANSACTIONS, (_, value) -> state.coordinator().apply(CoordinatorRecordCodec.decode(value)));
+        storage.forEach(StateTable.GROUPS, (_, value) -> {
             GroupRecord record = GroupRecordCodec.decode(value);
             state.group(record.groupId()).apply(record);
         });
@@ -129,7 +128,7 @@ final class LogRecovery {
      * references to it.
      */
     private Optional<PartitionView> viewOf(PartitionKey key) {
-        return topics.describe(key.topic()).map(spec -> topics.view(new TopicPartition(key.topic(), key.partition())));
+        return topics.describe(key.topic()).map(_ -> topics.view(new TopicPartition(key.topic(), key.partition())));
     }
 
     private static PartitionRecord recordOf(RecordBatch batch) {

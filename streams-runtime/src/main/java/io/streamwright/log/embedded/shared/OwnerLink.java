@@ -42,7 +42,7 @@ final class OwnerLink implements AutoCloseable {
      * one is lost.
      */
     <R> R run(Function<Connection, R> exchange) {
-        return run(exchange, lost -> true);
+        return run(exchange, _ -> true);
     }
 
     <R> R run(Function<Connection, R> exchange, Predicate<ConnectionLostException> mayRepeat) {

@@ -153,7 +153,7 @@ final class SharedReader implements LogReader {
             }
         });
         Fetch fetch = new Fetch(positions, topicIds, options, maxWait);
-        return link.run(connection -> connection.call(Request.FETCH, fetch), lost -> !closed);
+        return link.run(connection -> connection.call(Request.FETCH, fetch), _ -> !closed);
     }
 
     @Override

@@ -41,7 +41,7 @@ final class ClientQuota {
      */
     synchronized void admit(FrameChannel client) throws IOException {
         while (clients.size() >= MAX_CONNECTIONS) {
-            evictOrWait(usage -> true);
+            evictOrWait(_ -> true);
         }
         if (closed) {
             throw new ClosedChannelException();

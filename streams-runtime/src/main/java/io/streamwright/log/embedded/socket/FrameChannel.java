@@ -106,7 +106,7 @@ final class FrameChannel implements Closeable {
         }
         try {
             key.interestOps(operation);
-            selector.select(ready -> {}, remaining.toMillis() + 1);
+            selector.select(_ -> {}, remaining.toMillis() + 1);
         } catch (ClosedSelectorException | CancelledKeyException closed) {
             throw new IOException("the connection was closed", closed);
         }

@@ -51,11 +51,10 @@ public final class Request<A, R> {
     static final int MAX_BYTES = 8 << 20;
 
     private static final Map<Integer, Request<?, ?>> BY_CODE = new HashMap<>();
-    private static final Codec<None> NONE = new Codec<>((out, none) -> {}, in -> None.NONE);
+    private static final Codec<None> NONE = new Codec<>((_, _) -> {}, _ -> None.NONE);
 
     // Each of these calls the corresponding method of LogTopics.
-    public static final Request<None, Set<String>> NAMES =
-            query(1, NONE, STRING.set(), (topics, none) -> topics.names());
+    public static final Request<None, Set<String>> NAMES = query(1, NONE, STRING.set(), (topics, _) -> topics.names());
     public static final Request<String, Optional<TopicSpec>> DESCRIBE =
             query(2, STRING, TOPIC.optional(), LogTopics::describe);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> START_OFFSETS =
@@ -79,9 +78,9 @@ public final class Request<A, R> {
     public static final Request<String, Map<TopicPartition, OffsetAndMetadata>> LAST_COMMITTED_OFFSETS =
             query(10, STRING, GROUP_OFFSETS, LogTopics::lastCommittedOffsets);
     public static final Request<None, Set<String>> GROUP_IDS =
-            query(11, NONE, STRING.set(), (topics, none) -> topics.groupIds());
+            query(11, NONE, STRING.set(), (topics, _) -> topics.groupIds());
     public static final Request<None, List<TransactionListing>> TRANSACTIONS =
-            query(12, NONE, LogCodecs.TRANSACTION.list(), (topics, none) -> topics.transactions());
+            query(12, NONE, LogCodecs.TRANSACTION.list(), (topics, _) -> topics.transactions());
     public static final Request<String, Map<String, String>> UNCONFIRMED_CONFIG =
             query(13, STRING, CONFIG, LogTopics::unconfirmedConfig);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> TOMBSTONE_HORIZONS =
@@ -112,7 +111,7 @@ public final class Request<A, R> {
 
     // Each of these calls the corresponding method of Session.
     public static final Request<None, Optional<String>> CLUSTER_ID =
-            define(17, NONE, STRING.optional(), (session, none) -> session.clusterId());
+            define(17, NONE, STRING.optional(), (session, _) -> session.clusterId());
     public static final Request<Fetch, List<FetchedRecords>> FETCH =
             define(30, Fetch.CODEC, LogCodecs.FETCHED.list(), Session::fetch);
     public static final Request<WriterOptions, ProducerIdentity> INIT_PRODUCER =
@@ -122,7 +121,7 @@ public final class Request<A, R> {
             pair(WRITER, PRODUCER),
             OPTIONAL_LONG,
             (session, writer) -> session.resumeProducer(writer.getKey(), writer.getValue()));
-    public static final Request<None, Long> BEGIN = define(33, NONE, LONG, (session, none) -> session.begin());
+    public static final Request<None, Long> BEGIN = define(33, NONE, LONG, (session, _) -> session.begin());
     public static final Request<byte[], None> APPEND = action(34, BYTES, Session::append);
     public static final Request<Map.Entry<GroupMembership, Map<TopicPartition, OffsetAndMetadata>>, None> ADD_OFFSETS =
             action(
@@ -130,13 +129,13 @@ public final class Request<A, R> {
                     pair(LogCodecs.MEMBER, GROUP_OFFSETS),
                     (session, group) -> session.addOffsets(group.getValue(), group.getKey()));
     public static final Request<None, CommitResult> COMMIT = define(
-            36, NONE, OFFSETS.as(CommitResult::nextOffsets, CommitResult::new), (session, none) -> session.commit());
+            36, NONE, OFFSETS.as(CommitResult::nextOffsets, CommitResult::new), (session, _) -> session.commit());
 
     /**
      * Asks the process that has the log open to close it and unlock its directory. That process closes the connection
      * if it does, and responds with an error if not.
      */
-    public static final Request<None, None> HAND_OVER = action(40, NONE, (session, none) -> session.handOver());
+    public static final Request<None, None> HAND_OVER = action(40, NONE, (session, _) -> session.handOver());
 
     private final int code;
     private final Codec<A> arguments;

@@ -55,11 +55,11 @@ public final class MemoryLogStorage implements LogStorage {
     }
 
     private ConcurrentNavigableMap<Long, RecordBatch> batchesOf(PartitionKey partition) {
-        return batches.computeIfAbsent(partition, key -> new ConcurrentSkipListMap<>());
+        return batches.computeIfAbsent(partition, _ -> new ConcurrentSkipListMap<>());
     }
 
     private ConcurrentNavigableMap<String, byte[]> entriesOf(StateTable table) {
-        return tables.computeIfAbsent(table, key -> new ConcurrentSkipListMap<>());
+        return tables.computeIfAbsent(table, _ -> new ConcurrentSkipListMap<>());
     }
 
     @Override

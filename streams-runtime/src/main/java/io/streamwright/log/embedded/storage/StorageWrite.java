@@ -39,7 +39,7 @@ public final class StorageWrite {
     }
 
     private void set(StateTable table, String key, Optional<byte[]> value) {
-        values.computeIfAbsent(table, any -> new LinkedHashMap<>()).put(key, value);
+        values.computeIfAbsent(table, _ -> new LinkedHashMap<>()).put(key, value);
     }
 
     /**
