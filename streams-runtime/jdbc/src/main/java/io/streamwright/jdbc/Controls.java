@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * deletion is none, since it needs no room and may find no row. Its calls must not overlap.
  */
 final class Controls<K extends @Nullable Object, V extends @Nullable Object> {
-    /** Bounds the work of one search. Each search draws anew, so repeated ones find a control among any number of bad records. */
+    /** Bounds the work of one search. Each search draws other candidates, so repeated ones find a control among any number of bad records. */
     private static final int MAX_CANDIDATES = 16;
 
     private final SinkWriter<K, V> writer;
