@@ -1,6 +1,5 @@
 package io.streamwright.released;
 
-
 import com.google.common.io.Resources;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.transform;
 
-
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.TableProcessor;
 import io.streamwright.dsl.operator.TableRole;

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.coordinator;
 
-
 /**
  * A change to the coordinator's state.
  *

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.protocol;
 
-
 /** A consumer group as a transaction participant. */
 public record GroupId(String name) implements Participant {
     public GroupId {

@@ -1,6 +1,5 @@
 package io.streamwright.log.embedded.protocol;
 
-
 /**
  * Identifies a partition permanently.
  *
