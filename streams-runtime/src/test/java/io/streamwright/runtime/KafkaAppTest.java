@@ -15,7 +15,6 @@ import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.testing.LongRuns;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,6 +237,6 @@ final class KafkaAppTest {
     private void deleteState() throws Exception {
         StreamsApp app = new StreamsApp(wordCount(), settings());
         app.cleanUp();
-        assertThat(Files.exists(directory.resolve(id))).isFalse();
+        assertThat(directory.resolve(id)).isEmptyDirectory();
     }
 }

@@ -108,10 +108,7 @@ final class AdditionsTest {
 
     @Test
     void embeddedLogAndState_continueUnderTheOtherNames() throws Exception {
-        String lag = "stream-task-metrics records-lag [thread-id, task-id";
-        Set<String> metrics = countAsStreamwright().stream()
-                .map(name -> name.replace(lag, lag + ", client-id")) // the one documented difference
-                .collect(Collectors.toSet());
+        Set<String> metrics = countAsStreamwright();
         try (var streams = new KafkaStreams(countValues(), settings)) {
             streams.start();
             write("a"); // through the socket of the relocated log
