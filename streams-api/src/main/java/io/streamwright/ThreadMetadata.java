@@ -3,10 +3,10 @@ package io.streamwright;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable snapshot of a worker thread and its tasks. */
+/** A snapshot of a worker thread and its tasks. */
 public interface ThreadMetadata {
 
-    /** Returns what it is doing: {@code STARTING}, {@code RUNNING}, {@code PENDING_SHUTDOWN} or {@code DEAD}. */
+    /** Returns what it is doing: {@code CREATED}, {@code STARTING}, {@code RUNNING}, {@code PENDING_SHUTDOWN} or {@code DEAD}. */
     String threadState();
 
     /** Returns its name. */
@@ -15,13 +15,10 @@ public interface ThreadMetadata {
     /** Returns its tasks. */
     Set<TaskMetadata> activeTasks();
 
-    /** Returns its standby tasks. */
+    /** Returns its share of the instance's standby tasks, which another thread runs. */
     Set<TaskMetadata> standbyTasks();
 
-    /**
-     * Returns the client id of the consumer of its inputs. On Kafka, it is empty for the standby thread and before a
-     * worker's first poll.
-     */
+    /** Returns the client id of the consumer of its inputs. On Kafka, it is empty before the worker's first poll. */
     String consumerClientId();
 
     /**
