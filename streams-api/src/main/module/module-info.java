@@ -41,12 +41,17 @@ module io.streamwright {
             io.streamwright.runtime;
     exports io.streamwright.dsl.operator.streamjoin to
             io.streamwright.runtime;
+    exports io.streamwright.settings to
+            io.streamwright.runtime;
     exports io.streamwright.state.composite to
+            io.streamwright.runtime;
+    exports io.streamwright.state.spec to
+            io.streamwright.inspector,
             io.streamwright.runtime;
     exports io.streamwright.topology to
             io.streamwright.inspector,
             io.streamwright.opentelemetry,
             io.streamwright.runtime;
 
-    uses io.streamwright.state.StoreProvider;
+    uses io.streamwright.state.spec.StoreProvider;
 }

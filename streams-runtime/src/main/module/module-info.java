@@ -18,21 +18,25 @@ module io.streamwright.runtime {
     exports io.streamwright.shadow;
     exports io.streamwright.runtime;
     exports io.streamwright.testing;
+    exports io.streamwright.log.client to
+            io.streamwright.inspector;
+    exports io.streamwright.runtime.inspection to
+            io.streamwright.inspector;
     exports io.streamwright.store.snapshot to
             io.streamwright.s3;
     exports io.streamwright.log.kafka to
             kafka.clients; // the consumer instantiates the group assignor
 
-    uses io.streamwright.log.LogProvider;
-    uses io.streamwright.runtime.Inspector.Provider;
+    uses io.streamwright.log.client.LogProvider;
+    uses io.streamwright.runtime.inspection.Inspector.Provider;
     uses io.streamwright.store.committed.PersistentStorageProvider;
     uses io.streamwright.store.snapshot.Bucket.Provider;
     uses io.streamwright.topology.Tracer.Provider;
 
-    provides io.streamwright.log.LogProvider with
+    provides io.streamwright.log.client.LogProvider with
             io.streamwright.log.embedded.EmbeddedLogProvider,
             io.streamwright.log.kafka.KafkaLogProvider;
-    provides io.streamwright.state.StoreProvider with
+    provides io.streamwright.state.spec.StoreProvider with
             io.streamwright.store.StandaloneStores;
     provides io.streamwright.store.committed.PersistentStorageProvider with
             io.streamwright.store.rocksdb.RocksDbStorageProvider;

@@ -20,6 +20,6 @@ open module io.streamwright.inspector {
     // The Eclipse Modeling Framework is an automatic module and cannot declare this.
     requires java.xml;
 
-    provides io.streamwright.runtime.Inspector.Provider with
+    provides io.streamwright.runtime.inspection.Inspector.Provider with
             io.streamwright.inspector.HttpInspectorProvider;
 }

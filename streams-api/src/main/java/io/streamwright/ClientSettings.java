@@ -1,5 +1,9 @@
 package io.streamwright;
 
+import io.streamwright.settings.CommitLimits;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.RawSettings;
+import io.streamwright.settings.Strictness;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Map;
@@ -24,14 +28,6 @@ record ClientSettings(Map<String, Object> settings) {
     private static final long MAX_INTERVAL_WITHOUT_TIMEOUT_MS = 60_000;
 
     /**
-     * Returns whether {@code processing.guarantee} is explicitly set to {@code exactly_once_v2}. Otherwise Kafka
-     * Streams would run these settings at-least-once.
-     */
-    static boolean requestExactlyOnce(Map<String, ?> settings) {
-        return StreamsConfig.EXACTLY_ONCE_V2.equals(settings.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG));
-    }
-
-    /**
      * Returns the commit interval, transaction timeout and uncommitted state limit for tasks. If no timeout is
      * configured, the interval is capped at a minute, and the timeout is twice the interval but at least 10 seconds.
      *
@@ -41,7 +37,7 @@ record ClientSettings(Map<String, Object> settings) {
     CommitLimits commitLimits(long intervalMs, long uncommittedMaxBytes) {
         boolean hasTimeout = settings.containsKey(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG)
                 || settings.containsKey(StreamsConfig.PRODUCER_PREFIX + ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
-        if (hasTimeout || (requestExactlyOnce(settings) && intervalMs > TRANSACTION_TIMEOUT_MS_DEFAULT)) {
+        if (hasTimeout || (RawSettings.requestExactlyOnce(settings) && intervalMs > TRANSACTION_TIMEOUT_MS_DEFAULT)) {
             return limits(intervalMs, transactionTimeoutMs(), uncommittedMaxBytes);
         }
         long cappedMs = Math.min(intervalMs, MAX_INTERVAL_WITHOUT_TIMEOUT_MS);
@@ -49,7 +45,7 @@ record ClientSettings(Map<String, Object> settings) {
     }
 
     private CommitLimits limits(long givenMs, long timeoutMs, long uncommittedMaxBytes) {
-        boolean isExactlyOnce = requestExactlyOnce(settings);
+        boolean isExactlyOnce = RawSettings.requestExactlyOnce(settings);
         long intervalMs = isExactlyOnce ? givenMs : Math.min(givenMs, Dialect.CURRENT.maxAtLeastOnceIntervalMs());
         try {
             return new CommitLimits(intervalMs, timeoutMs, uncommittedMaxBytes);

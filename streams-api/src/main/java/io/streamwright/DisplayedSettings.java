@@ -1,5 +1,6 @@
 package io.streamwright;
 
+import io.streamwright.settings.SettingNames;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

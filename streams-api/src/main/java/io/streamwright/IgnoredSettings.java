@@ -8,6 +8,9 @@ import static io.streamwright.StreamsConfig.PRODUCER_PREFIX;
 import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
 
 import com.google.common.primitives.Longs;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.KafkaClientSettings;
+import io.streamwright.settings.OlderNames;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

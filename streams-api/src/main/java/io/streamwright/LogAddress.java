@@ -1,5 +1,6 @@
 package io.streamwright;
 
+import io.streamwright.settings.Strictness;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

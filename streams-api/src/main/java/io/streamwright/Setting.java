@@ -2,6 +2,7 @@ package io.streamwright;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.settings.ClassLoading;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;

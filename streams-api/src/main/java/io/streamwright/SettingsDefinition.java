@@ -1,5 +1,6 @@
 package io.streamwright;
 
+import io.streamwright.settings.Strictness;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.streamwright.Setting.Values;
 import io.streamwright.bytes.HeapShare;
+import io.streamwright.settings.CommitLimits;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.util.List;

@@ -11,6 +11,8 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.RawSettings;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import java.util.Collection;

@@ -5,6 +5,7 @@ import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized.StoreType;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.ProcessorWrapper;
+import io.streamwright.settings.RawSettings;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.topology.UnwrappedProcessors;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.streamwright;
 
+import io.streamwright.settings.ClassLoading;
+import io.streamwright.settings.OlderNames;
+import io.streamwright.settings.RawSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;

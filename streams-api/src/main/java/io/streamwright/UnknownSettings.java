@@ -1,5 +1,6 @@
 package io.streamwright;
 
+import io.streamwright.settings.SettingNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

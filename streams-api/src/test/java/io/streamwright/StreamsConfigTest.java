@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.WallclockTimestampExtractor;
+import io.streamwright.settings.CommitLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -10,6 +10,7 @@ import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.WindowedSerdes;
+import io.streamwright.settings.CommitLimits;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.util.List;
 import java.util.Map;

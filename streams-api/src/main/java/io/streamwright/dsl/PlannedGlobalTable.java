@@ -2,8 +2,8 @@ package io.streamwright.dsl;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Strictness;
 import io.streamwright.kstream.GlobalKTable;
+import io.streamwright.settings.Strictness;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GlobalKTable} as a reference to its store. */

@@ -2,7 +2,6 @@ package io.streamwright.dsl;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Dialect;
 import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.operator.stateless.SplitRecords;
 import io.streamwright.dsl.operator.stateless.SplitRecords.Branch;
@@ -14,6 +13,7 @@ import io.streamwright.kstream.BranchedKStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Predicate;
 import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.settings.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

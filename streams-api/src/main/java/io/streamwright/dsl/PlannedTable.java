@@ -42,17 +42,17 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Predicate;
 import io.streamwright.kstream.Suppressed;
-import io.streamwright.kstream.SuppressedUntil;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.ValueMapperWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
-import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.kstream.suppression.SuppressedUntil;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
-import io.streamwright.state.DefaultedStoreBuilder;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.spec.BufferStoreSpec;
+import io.streamwright.state.spec.DefaultedStoreBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -398,7 +398,9 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public KTable<K, V> suppress(Suppressed<? super K> suppressed) {
-        SuppressedUntil<?> until = (SuppressedUntil<?>) requireNonNull(suppressed, "suppressed cannot be null");
+        if (!(requireNonNull(suppressed, "suppressed cannot be null") instanceof SuppressedUntil<?> until)) {
+            throw new IllegalArgumentException("suppress takes only what the static methods of Suppressed return");
+        }
         String given = until.name();
         if (TableVersions.historyRetentionMs(recorder.plan()::node, origin).isPresent()) {
             throw new TopologyException("suppress() is only supported for non-versioned KTables: suppression "

@@ -3,9 +3,9 @@ package io.streamwright.kstream;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.AutoOffsetReset;
-import io.streamwright.Dialect;
 import io.streamwright.Topology;
 import io.streamwright.processor.TimestampExtractor;
+import io.streamwright.settings.Dialect;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;

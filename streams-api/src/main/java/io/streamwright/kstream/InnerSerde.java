@@ -1,6 +1,6 @@
 package io.streamwright.kstream;
 
-import io.streamwright.ClassLoading;
+import io.streamwright.settings.ClassLoading;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;

@@ -2,7 +2,11 @@ package io.streamwright.kstream;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Strictness;
+import io.streamwright.kstream.suppression.BufferLimits;
+import io.streamwright.kstream.suppression.EagerBuffer;
+import io.streamwright.kstream.suppression.StrictBuffer;
+import io.streamwright.kstream.suppression.SuppressedUntil;
+import io.streamwright.settings.Strictness;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys of the table
  * @see KTable#suppress
  */
-public sealed interface Suppressed<K extends @Nullable Object> extends NamedOperation<Suppressed<K>>
-        permits SuppressedUntil {
+public interface Suppressed<K extends @Nullable Object> extends NamedOperation<Suppressed<K>> {
 
     /**
      * Emits only the final result of each window, when stream time reaches its end plus the grace period. Tombstones
@@ -44,7 +47,9 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
             Strictness.byDefault().reject(new NullPointerException("bufferConfig cannot be null"));
         }
         return SuppressedUntil.timeLimit(
-                requireNonNull(timeToWaitForMoreEvents, "timeToWaitForMoreEvents cannot be null"),
+                Periods.ms(
+                        requireNonNull(timeToWaitForMoreEvents, "timeToWaitForMoreEvents cannot be null"),
+                        "timeToWaitForMoreEvents"),
                 bufferConfig == null ? BufferLimits.NONE : BufferLimits.of(bufferConfig));
     }
 
@@ -58,7 +63,7 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
      *
      * @param <BC> the kind of buffer
      */
-    sealed interface BufferConfig<BC extends BufferConfig<BC>> permits StrictBufferConfig, EagerBufferConfig {
+    interface BufferConfig<BC extends BufferConfig<BC>> {
 
         /**
          * Returns a buffer that emits its oldest updates early when it holds too many keys.
@@ -126,8 +131,8 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
     }
 
     /** Configures a suppression buffer that never emits updates early. */
-    sealed interface StrictBufferConfig extends BufferConfig<StrictBufferConfig> permits StrictBuffer {}
+    interface StrictBufferConfig extends BufferConfig<StrictBufferConfig> {}
 
     /** Configures a suppression buffer that emits updates early when it is full. */
-    sealed interface EagerBufferConfig extends BufferConfig<EagerBufferConfig> permits EagerBuffer {}
+    interface EagerBufferConfig extends BufferConfig<EagerBufferConfig> {}
 }

@@ -1,6 +1,6 @@
 package io.streamwright.processor;
 
-import io.streamwright.Dialect;
+import io.streamwright.settings.Dialect;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,10 @@ package io.streamwright.state;
 
 import io.streamwright.DslStoreFormat;
 import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.state.spec.BuiltInHeadersStore;
+import io.streamwright.state.spec.BuiltInSessionStore;
+import io.streamwright.state.spec.BuiltInWindowStore;
+import io.streamwright.state.spec.StoreLocation;
 
 /**
  * The built-in store types for {@code dsl.store.suppliers.class} (KIP-954).

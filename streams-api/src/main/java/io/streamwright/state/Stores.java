@@ -1,6 +1,19 @@
 package io.streamwright.state;
 
 import io.streamwright.DslStoreFormat;
+import io.streamwright.state.spec.BuiltInHeadersStore;
+import io.streamwright.state.spec.BuiltInKeyValueStore;
+import io.streamwright.state.spec.BuiltInLruStore;
+import io.streamwright.state.spec.BuiltInSessionStore;
+import io.streamwright.state.spec.BuiltInVersionedStore;
+import io.streamwright.state.spec.BuiltInWindowStore;
+import io.streamwright.state.spec.KeyValueStoreSpec;
+import io.streamwright.state.spec.SessionStoreSpec;
+import io.streamwright.state.spec.StoreLocation;
+import io.streamwright.state.spec.StoreProvider;
+import io.streamwright.state.spec.StoreSpecBuilder;
+import io.streamwright.state.spec.VersionedStoreSpec;
+import io.streamwright.state.spec.WindowStoreSpec;
 import java.time.Duration;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;

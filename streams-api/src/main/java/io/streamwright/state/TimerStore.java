@@ -2,6 +2,7 @@ package io.streamwright.state;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.state.spec.OperatorRows;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;

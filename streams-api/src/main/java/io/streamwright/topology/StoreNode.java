@@ -1,10 +1,10 @@
 package io.streamwright.topology;
 
-import io.streamwright.state.DefaultedStoreBuilder;
 import io.streamwright.state.DslStoreSuppliers;
-import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.DefaultedStoreBuilder;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreLocation;
 import java.util.Optional;
 import java.util.Set;
 

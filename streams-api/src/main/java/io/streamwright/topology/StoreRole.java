@@ -1,14 +1,14 @@
 package io.streamwright.topology;
 
-import io.streamwright.state.BufferStoreSpec;
-import io.streamwright.state.KeyValueStoreSpec;
-import io.streamwright.state.OperatorRows;
-import io.streamwright.state.RecordBufferSpec;
-import io.streamwright.state.SessionStoreSpec;
-import io.streamwright.state.SpecifiedStoreBuilder;
-import io.streamwright.state.StoreSpec;
-import io.streamwright.state.VersionedStoreSpec;
-import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.state.spec.BufferStoreSpec;
+import io.streamwright.state.spec.KeyValueStoreSpec;
+import io.streamwright.state.spec.OperatorRows;
+import io.streamwright.state.spec.RecordBufferSpec;
+import io.streamwright.state.spec.SessionStoreSpec;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreSpec;
+import io.streamwright.state.spec.VersionedStoreSpec;
+import io.streamwright.state.spec.WindowStoreSpec;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.serialization.Serdes;

@@ -2,13 +2,13 @@ package io.streamwright.topology;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Strictness;
 import io.streamwright.TopologyDescription;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.processor.ConnectedStoreProvider;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.ProcessorWrapper;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.StoreBuilder;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Suppressed.BufferConfig;
+import io.streamwright.kstream.suppression.BufferLimits;
+import io.streamwright.kstream.suppression.SuppressedUntil;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.Map;

@@ -3,6 +3,12 @@ package io.streamwright.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.state.spec.KeyValueStoreSpec;
+import io.streamwright.state.spec.SessionStoreSpec;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreLocation;
+import io.streamwright.state.spec.StoreSpec;
+import io.streamwright.state.spec.WindowStoreSpec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

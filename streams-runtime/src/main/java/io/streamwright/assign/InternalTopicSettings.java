@@ -2,9 +2,9 @@ package io.streamwright.assign;
 
 import com.google.common.math.LongMath;
 import io.streamwright.StreamsConfig;
-import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.VersionedStoreSpec;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.VersionedStoreSpec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

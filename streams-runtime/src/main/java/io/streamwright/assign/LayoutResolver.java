@@ -2,12 +2,12 @@ package io.streamwright.assign;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Strictness;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.Strictness;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;

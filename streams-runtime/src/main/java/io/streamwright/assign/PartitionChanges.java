@@ -1,7 +1,7 @@
 package io.streamwright.assign;
 
-import io.streamwright.Strictness;
 import io.streamwright.errors.TopologyException;
+import io.streamwright.settings.Strictness;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package io.streamwright.assign;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
@@ -71,7 +71,7 @@ public final class Subscription {
     }
 
     /** Returns the topics that match a source pattern now, except the application's internal topics and the library's own. */
-    public Set<String> matching(LogTopics topics) {
+    public Set<String> matching(LogAdmin topics) {
         if (patterns.isEmpty()) {
             return Set.of();
         }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * The compacted topic in which an application describes its stores, and commands leave their requests and their history. Each record is
  * an {@link Entry}, and readers get them as a {@link DeploymentImage}.
  */
-public record DeploymentTopic(LogClient log, String applicationId) {
+public record DeploymentTopic(EngineLog log, String applicationId) {
     public static String nameFor(String applicationId) {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
     }
@@ -51,7 +51,7 @@ public record DeploymentTopic(LogClient log, String applicationId) {
     }
 
     /** Like {@link LedgerTopic#highWatermark}, for this topic. */
-    public static long highWatermark(LogTopics topics, String applicationId) {
+    public static long highWatermark(LogAdmin topics, String applicationId) {
         return LedgerTopic.offset(topics, partitionOf(applicationId), topics::endOffsets);
     }
 
@@ -112,7 +112,7 @@ public record DeploymentTopic(LogClient log, String applicationId) {
 
     /** Returns whether a transaction hides the latest records, for example because a broker has skipped its marker. */
     public boolean hasOpenTransaction() {
-        LogTopics topics = log.topics();
+        LogAdmin topics = log.topics();
         Set<TopicPartition> partition = Set.of(partitionOf(applicationId));
         return topics.names().contains(name())
                 && !topics.stableOffsets(partition).equals(topics.endOffsets(partition));

@@ -1,7 +1,7 @@
 package io.streamwright.control;
 
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.ShadowTopics;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ public final class ExpiringRecords {
     private ExpiringRecords() {}
 
     /** Returns a sentence with its remedy for each such topic of an application. */
-    public static List<String> findings(LogTopics topics, String applicationId) {
+    public static List<String> findings(LogAdmin topics, String applicationId) {
         Set<String> listed = topics.names();
         return Stream.of(
                         DeploymentTopic.nameFor(applicationId),
@@ -30,7 +30,7 @@ public final class ExpiringRecords {
     }
 
     /** Returns a sentence with its remedy if the settings of an application's deployment topic are hidden. */
-    public static Optional<String> doubt(LogTopics topics, String applicationId) {
+    public static Optional<String> doubt(LogAdmin topics, String applicationId) {
         return Optional.of(DeploymentTopic.nameFor(applicationId))
                 .filter(topic -> topics.names().contains(topic)
                         && topics.effectiveConfig(topic).isEmpty())
@@ -39,7 +39,7 @@ public final class ExpiringRecords {
                         + applicationId + " will forget the switch");
     }
 
-    private static Optional<String> finding(LogTopics topics, String topic, String applicationId) {
+    private static Optional<String> finding(LogAdmin topics, String topic, String applicationId) {
         String finding = "retention deletes the records of topic " + topic + ", so application " + applicationId
                 + " forgets its switches, deployments or replays. Run: streamwright topics alter " + topic
                 + " --config cleanup.policy=compact";
@@ -53,7 +53,7 @@ public final class ExpiringRecords {
                 : Optional.of(finding + ". Then grant DESCRIBE_CONFIGS on it, so that this can be checked");
     }
 
-    private static boolean expires(LogTopics topics, String topic, Map<String, String> settings) {
+    private static boolean expires(LogAdmin topics, String topic, Map<String, String> settings) {
         boolean deletes = Optional.ofNullable(settings.get(TopicConfig.CLEANUP_POLICY_CONFIG))
                 .map(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_DELETE))
                 .orElseGet(() -> topics.tombstoneRetentionMs(topic).isEmpty());

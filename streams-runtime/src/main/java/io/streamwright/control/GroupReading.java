@@ -1,7 +1,7 @@
 package io.streamwright.control;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public record GroupReading(
         Set<TopicPartition> open) {
 
     public static GroupReading take(
-            LogTopics topics, String groupId, Set<TopicPartition> read, Set<TopicPartition> written) {
+            LogAdmin topics, String groupId, Set<TopicPartition> read, Set<TopicPartition> written) {
 
         Optional<Map<TopicPartition, OffsetAndMetadata>> stable = stableOffsets(topics, groupId, read);
         Map<TopicPartition, OffsetAndMetadata> offsets =
@@ -45,7 +45,7 @@ public record GroupReading(
 
     /** Returns empty if an open transaction has one of the offsets. */
     private static Optional<Map<TopicPartition, OffsetAndMetadata>> stableOffsets(
-            LogTopics topics, String groupId, Set<TopicPartition> partitions) {
+            LogAdmin topics, String groupId, Set<TopicPartition> partitions) {
         try {
             return Optional.of(topics.committedOffsets(groupId, partitions));
         } catch (UnstableOffsetCommitException pending) {

@@ -1,10 +1,10 @@
 package io.streamwright.control;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
@@ -92,7 +92,7 @@ public final class ImageFollower implements SteppedLoop {
      * @param probe adds a partition to the instance's next look-up, and passes its end offset on
      */
     public ImageFollower(
-            LogClient log,
+            EngineLog log,
             DeploymentImage image,
             BiConsumer<TopicPartition, LongConsumer> probe,
             Listener listener,

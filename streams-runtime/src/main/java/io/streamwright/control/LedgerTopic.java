@@ -3,7 +3,7 @@ package io.streamwright.control;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +23,7 @@ public final class LedgerTopic {
     }
 
     /** Returns the applications whose ledgers the ACLs show. */
-    public static List<String> applicationIds(LogTopics topics) {
+    public static List<String> applicationIds(LogAdmin topics) {
         return topics.names().stream()
                 .filter(name -> name.endsWith(Subscription.REPLAY_TOPIC_SUFFIX))
                 .map(name -> name.substring(0, name.length() - Subscription.REPLAY_TOPIC_SUFFIX.length()))
@@ -32,7 +32,7 @@ public final class LedgerTopic {
     }
 
     /** Returns the offset behind the last committed entry; 0 if there is no such topic, or the ACLs hide it. */
-    public static long endOffset(LogTopics topics, String applicationId) {
+    public static long endOffset(LogAdmin topics, String applicationId) {
         return Math.max(0, offset(topics, of(applicationId), topics::stableOffsets));
     }
 
@@ -40,12 +40,12 @@ public final class LedgerTopic {
      * Returns an offset behind all entries, also one that a tool has just committed and whose marker is not written yet; {@link
      * #HIDDEN} if the ACLs do not tell.
      */
-    public static long highWatermark(LogTopics topics, String applicationId) {
+    public static long highWatermark(LogAdmin topics, String applicationId) {
         return offset(topics, of(applicationId), topics::endOffsets);
     }
 
     static long offset(
-            LogTopics topics,
+            LogAdmin topics,
             TopicPartition partition,
             Function<Set<TopicPartition>, Map<TopicPartition, Long>> offsets) {
         try {

@@ -1,7 +1,7 @@
 package io.streamwright.control;
 
 import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +30,7 @@ public record RepairMark(Command command, long savepointMs) {
         PARTIAL_RESET
     }
 
-    public static Optional<RepairMark> find(LogTopics topics, String applicationId, Deployment deployment) {
+    public static Optional<RepairMark> find(LogAdmin topics, String applicationId, Deployment deployment) {
         return find(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
     }
 
@@ -50,7 +50,7 @@ public record RepairMark(Command command, long savepointMs) {
     }
 
     /** Throws an {@link IncompatibleDeploymentException} if there is a mark. */
-    public static void refuseStart(LogTopics topics, String applicationId, Deployment deployment) {
+    public static void refuseStart(LogAdmin topics, String applicationId, Deployment deployment) {
         refuseStart(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
     }
 

@@ -1,6 +1,6 @@
 package io.streamwright.control;
 
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 
 /** The timing of the requests that running instances follow, on which they and the commands agree. */
 public final class Requests {
@@ -20,7 +20,7 @@ public final class Requests {
     }
 
     /** Returns how often an instance that expects no request looks for one. */
-    public static long lookupIntervalMs(LogTopics topics) {
+    public static long lookupIntervalMs(LogAdmin topics) {
         return topics.areMadeByOthers() ? 11_000 : 250;
     }
 }

@@ -8,8 +8,8 @@ import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.RunningInstances;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Entry;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +140,6 @@ public final class ApplicationDrain {
         if (provider.isEmpty()) {
             ApplicationLog.requireLog(settings, participle);
         }
-        return ApplicationLog.openEvenIfRunning(settings, provider.orElseGet(Logs::installed));
+        return ApplicationLog.openEvenIfRunning(settings, provider.orElseGet(LogProviders::installed));
     }
 }

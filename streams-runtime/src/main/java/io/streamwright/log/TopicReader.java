@@ -1,5 +1,10 @@
 package io.streamwright.log;
 
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class TopicReader<K, V> implements AutoCloseable {
-    private final LogClient client;
+    private final EngineLog client;
     private final boolean ownsClient;
     private final String topic;
     private final Deserializer<K> keyDeserializer;
@@ -45,7 +50,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
     private @Nullable Remaining iteration;
 
     private TopicReader(
-            LogClient client,
+            EngineLog client,
             boolean ownsClient,
             String topic,
             Deserializer<K> keyDeserializer,
@@ -85,7 +90,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
      */
     public static <K, V> TopicReader<K, V> open(
             String address, String topic, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
-        LogClient client = Logs.open(address, Map.of());
+        EngineLog client = LogProviders.open(address, Map.of());
         try {
             return new TopicReader<>(client, true, topic, keyDeserializer, valueDeserializer);
         } catch (RuntimeException failure) {
@@ -103,7 +108,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
      */
     public static <K, V> TopicReader<K, V> open(
             LogClient client, String topic, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
-        return new TopicReader<>(client, false, topic, keyDeserializer, valueDeserializer);
+        return new TopicReader<>(EngineLog.of(client), false, topic, keyDeserializer, valueDeserializer);
     }
 
     /** Returns the topic's partitions in ascending order. */

@@ -1,5 +1,13 @@
 package io.streamwright.log;
 
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
@@ -51,7 +59,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
     private static final AtomicLong GENERATED_IDS = new AtomicLong();
 
-    private final LogClient client;
+    private final EngineLog client;
     private final boolean ownsClient;
     private final Target<K, V> target;
     private final String writerId;
@@ -60,7 +68,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     private final Owner owner;
     private final Transaction transaction = new Transaction();
 
-    private TopicWriter(LogClient client, boolean ownsClient, String writerId, Target<K, V> target) {
+    private TopicWriter(EngineLog client, boolean ownsClient, String writerId, Target<K, V> target) {
         this.client = client;
         this.ownsClient = ownsClient;
         this.writerId = writerId;
@@ -101,7 +109,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
      */
     public static <K, V> TopicWriter<K, V> open(
             String address, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer, String writerId) {
-        LogClient client = Logs.open(address, Map.of());
+        EngineLog client = LogProviders.open(address, Map.of());
         try {
             return new TopicWriter<>(
                     client, true, writerId, new Target<>(client, topic, keySerializer, valueSerializer));
@@ -124,7 +132,8 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             Serializer<K> keySerializer,
             Serializer<V> valueSerializer,
             String writerId) {
-        return new TopicWriter<>(client, false, writerId, new Target<>(client, topic, keySerializer, valueSerializer));
+        EngineLog log = EngineLog.of(client);
+        return new TopicWriter<>(log, false, writerId, new Target<>(log, topic, keySerializer, valueSerializer));
     }
 
     /** Writes a record with the current time as its timestamp. */
@@ -325,7 +334,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
     @Override
     @SuppressWarnings("try") // the resources are declared only to close them all and keep the first failure
     public void close() {
-        try (LogClient ownClient = ownsClient ? client : null;
+        try (EngineLog ownClient = ownsClient ? client : null;
                 TransactionalWriter ownWriter = writer) {
             endLastTransaction();
         }
@@ -406,7 +415,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         private int keylessPartition;
         private int keylessBytes;
 
-        Target(LogClient client, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
+        Target(EngineLog client, String topic, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
             this.topic = topic;
             this.keySerializer = keySerializer;
             this.valueSerializer = valueSerializer;
@@ -419,7 +428,7 @@ public final class TopicWriter<K, V> implements AutoCloseable {
             partitions = partitionsOf(topic, spec.partitions());
         }
 
-        void refreshPartitions(LogTopics topics) {
+        void refreshPartitions(LogAdmin topics) {
             Integer count = topics.partitionCounts(Set.of(topic)).get(topic);
             if (count != null && count != partitions.length) {
                 partitions = partitionsOf(topic, count);

@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Suppliers;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +49,7 @@ final class WriterPosition {
             TopicConfig.SEGMENT_BYTES_CONFIG,
             Integer.toString(50 << 20));
 
-    private final LogClient log;
+    private final EngineLog log;
     private final String writerId;
     private final TopicPartition offsetKey;
     private final TopicPartition backup;
@@ -56,7 +61,7 @@ final class WriterPosition {
 
     private boolean hasCommitted;
 
-    WriterPosition(LogClient log, String topic, String writerId) {
+    WriterPosition(EngineLog log, String topic, String writerId) {
         this.log = log;
         this.writerId = writerId;
         this.offsetKey = new TopicPartition(topic, 0);
@@ -142,7 +147,7 @@ final class WriterPosition {
     }
 
     private Optional<byte[]> openBackup() {
-        LogTopics topics = log.topics();
+        LogAdmin topics = log.topics();
         if (!topics.expiresOffsets()) {
             return Optional.empty();
         }

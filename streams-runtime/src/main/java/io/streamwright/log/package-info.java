@@ -1,6 +1,5 @@
 /**
- * Public API: the log abstraction over Apache Kafka and the embedded log, with typed topic readers and writers for
- * applications and tests.
+ * Public API: clients of Apache Kafka and the embedded log, with typed topic readers and writers for applications and tests.
  *
  * <p>Does not depend on tasks, stores or either log implementation. Each type documents its threading rules.
  */

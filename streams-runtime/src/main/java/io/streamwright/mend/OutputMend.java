@@ -5,8 +5,8 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.control.OutputTopic;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +118,6 @@ public final class OutputMend {
         if (provider.isEmpty()) {
             ApplicationLog.requireLog(settings, "mended");
         }
-        return ApplicationLog.openEvenIfRunning(settings, provider.orElseGet(Logs::installed));
+        return ApplicationLog.openEvenIfRunning(settings, provider.orElseGet(LogProviders::installed));
     }
 }

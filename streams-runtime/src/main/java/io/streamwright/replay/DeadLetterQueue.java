@@ -18,14 +18,14 @@ import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.topology.SinkDefinition;
@@ -111,7 +111,7 @@ public final class DeadLetterQueue {
     private static final int USUAL_MAX_BYTES = 1_048_588;
 
     private final StreamsConfig settings;
-    private final BiFunction<String, Map<String, ?>, LogClient> logs;
+    private final BiFunction<String, Map<String, ?>, EngineLog> logs;
     private final String topic;
     private final Consumer<String> progress;
     private final Consumer<String> warnings;
@@ -119,7 +119,7 @@ public final class DeadLetterQueue {
 
     DeadLetterQueue(
             StreamsConfig settings,
-            BiFunction<String, Map<String, ?>, LogClient> logs,
+            BiFunction<String, Map<String, ?>, EngineLog> logs,
             Consumer<String> progress,
             Consumer<String> warnings,
             Set<String> accepted) {
@@ -145,9 +145,9 @@ public final class DeadLetterQueue {
      */
     public static DeadLetterQueue of(Map<?, ?> settings) {
         var config = new StreamsConfig(settings);
-        BiFunction<String, Map<String, ?>, LogClient> existing = (address, clients) -> {
+        BiFunction<String, Map<String, ?>, EngineLog> existing = (address, clients) -> {
             ApplicationLog.requireLog(config, "found");
-            return Logs.open(address, clients);
+            return LogProviders.open(address, clients);
         };
         return new DeadLetterQueue(config, existing, LOG::info, LOG::warn, Set.of());
     }
@@ -247,7 +247,7 @@ public final class DeadLetterQueue {
                 .map(recorded -> recorded.commonWith(settings))
                 .orElse(settings.topicSettings());
         var replays = new ReplayTopic(application.id());
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         new TopicCreation(topics, common).createIfMissing(specOf(replays, topics, common, sources.elementSet()));
         // Brokers tell the ACLs only of topics that exist.
         var ofNewTopic = new Preflight(application, accepted, IllegalArgumentException::new);
@@ -274,7 +274,7 @@ public final class DeadLetterQueue {
 
     /** Gives the topic room for the records of sources that take larger ones than usual. */
     private static TopicSpec specOf(
-            ReplayTopic replays, LogTopics topics, Map<String, String> common, Set<TopicPartition> sources) {
+            ReplayTopic replays, LogAdmin topics, Map<String, String> common, Set<TopicPartition> sources) {
         Map<String, String> config = new HashMap<>(
                 DeploymentTopic.specFor(replays.applicationId(), common).config());
         Stream<Map<String, String>> ofSources = Sets.intersection(Inventory.topicsOf(sources), topics.names()).stream()

@@ -24,10 +24,10 @@ import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.task.sink.ReplayedRows;
@@ -135,7 +135,7 @@ final class DeadLetterScan {
         this.history = History.of(application.log(), application.id());
         this.acceptsUnordered = acceptsUnordered;
 
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         Set<String> grown = history.grownInputs().stream()
                 .filter(input -> input.isHashed() && application.hasGrown(input))
                 .map(GrownInput::topic)

@@ -6,9 +6,9 @@ import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -158,6 +158,6 @@ public final class ApplicationReset {
 
     private ApplicationLog open() {
         ApplicationLog.requireLog(settings, "reset");
-        return ApplicationLog.open(settings, Logs::open);
+        return ApplicationLog.open(settings, LogProviders::open);
     }
 }

@@ -31,10 +31,10 @@ import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.start.Offsets;
 import io.streamwright.runtime.disk.StateDirectory;
@@ -142,7 +142,7 @@ final class Reset {
     }
 
     void run(TransactionalWriter first, GroupMembership membership) {
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         Optional<StateDirectory> state = plan.state().map(StateDirectory::new);
         state.ifPresent(StateDirectory::requireUnused);
         // A topic can be emptied or read only up to an open transaction.

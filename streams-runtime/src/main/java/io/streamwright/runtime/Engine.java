@@ -1,7 +1,6 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.Sets;
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
@@ -12,10 +11,10 @@ import io.streamwright.change.edit.TaskEdits;
 import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.change.replay.TaskReplays;
 import io.streamwright.change.shadow.HeldRecords;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
@@ -24,6 +23,7 @@ import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.settings.Dialect;
 import io.streamwright.store.Restorer;
 import io.streamwright.store.snapshot.Bucket;
 import io.streamwright.store.snapshot.Snapshots;
@@ -70,7 +70,7 @@ final class Engine {
     private final AppServices services;
     private final RuntimeSettings settings;
     private final TaskDefinitions definitions;
-    private final LogClient log;
+    private final EngineLog log;
     private final TopicSetup topics;
     private final GroupMembership membership;
     private final SubstituteIds substituteIds;
@@ -99,7 +99,7 @@ final class Engine {
             AppServices services,
             StreamsConfig config,
             TaskDefinitions definitions,
-            LogClient log,
+            EngineLog log,
             TopicSetup topics,
             Supplier<TaskLayout> layout,
             GroupMembership membership,
@@ -197,7 +197,7 @@ final class Engine {
         return services;
     }
 
-    LogClient log() {
+    EngineLog log() {
         return log;
     }
 

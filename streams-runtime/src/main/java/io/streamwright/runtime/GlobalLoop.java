@@ -1,7 +1,6 @@
 package io.streamwright.runtime;
 
-import io.streamwright.Dialect;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.LastSteps;
@@ -11,6 +10,7 @@ import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.settings.Dialect;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.FollowerRole;
 import io.streamwright.store.changelog.RestoreTracker;
@@ -60,7 +60,7 @@ final class GlobalLoop implements AutoCloseable {
      *
      * @param inputs all partitions of the global topics, each with the name of the store that it updates
      */
-    GlobalLoop(Map<TopicPartition, String> inputs, GlobalTask task, LogClient log, AppServices services) {
+    GlobalLoop(Map<TopicPartition, String> inputs, GlobalTask task, EngineLog log, AppServices services) {
         inputs.forEach((partition, store) ->
                 unopened.computeIfAbsent(store, _ -> new ArrayList<>()).add(partition));
         List<String> topics = inputs.keySet().stream()

@@ -3,9 +3,10 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Window;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.rows.TopicDecoder;
+import io.streamwright.runtime.inspection.Inspector;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
 import java.util.List;
@@ -77,7 +78,7 @@ record InspectedInstance(
     }
 
     @Override
-    public Optional<LogClient> log() {
+    public Optional<EngineLog> log() {
         return running.get().map(RunningApp::log);
     }
 

@@ -1,12 +1,13 @@
 package io.streamwright.runtime;
 
 import com.google.common.net.InetAddresses;
-import io.streamwright.ClassLoading;
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsStoppedException;
 import io.streamwright.loop.Causes;
+import io.streamwright.runtime.inspection.Inspector;
+import io.streamwright.settings.ClassLoading;
+import io.streamwright.settings.Dialect;
 import io.streamwright.state.HostInfo;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.streamwright.runtime;
 
 import com.google.common.io.Resources;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogGauge;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.store.memory.StateMemory;
@@ -98,7 +98,7 @@ final class InstanceMetrics {
     }
 
     /** Adds the measurements of the log and the metrics of its clients. */
-    static void addLog(AppMetrics metrics, LogClient log) {
+    static void addLog(AppMetrics metrics, EngineLog log) {
         MetricGroup group = metrics.instanceGroup("stream-log-metrics");
         for (LogGauge gauge : log.gauges()) {
             group.gauge(gauge.name(), gauge.description(), gauge.value()::getAsLong);

@@ -5,7 +5,7 @@ import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.shadow.OriginalOffsets;
 import io.streamwright.change.shadow.ShadowStart;
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.request.RequestFeed;

@@ -11,10 +11,10 @@ import io.streamwright.change.shadow.OriginalOffsets;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.MemoryBudget;
@@ -66,7 +66,7 @@ final class InstanceStart {
     private final AppServices services;
     private final RuntimeSettings settings;
     private final StreamsConfig config;
-    private final LogClient log;
+    private final EngineLog log;
     private final InstanceThreads threads;
     private final Cleanup cleanup;
     private final Duration metadataMaxAge;
@@ -78,7 +78,7 @@ final class InstanceStart {
      *
      * @param cleanup receives a close action for each resource as it is opened; the caller runs it, even if the start fails
      */
-    InstanceStart(AppServices services, StreamsConfig config, LogClient log, InstanceThreads threads, Cleanup cleanup) {
+    InstanceStart(AppServices services, StreamsConfig config, EngineLog log, InstanceThreads threads, Cleanup cleanup) {
         this.services = services;
         this.settings = services.settings();
         this.config = config;
@@ -262,7 +262,7 @@ final class InstanceStart {
     }
 
     private RunHistory lookUpHistory(DeploymentCheck deployment) {
-        LogTopics lookups = log.forBookkeeping().topics();
+        LogAdmin lookups = log.forBookkeeping().topics();
         return new RunHistory(
                 LedgerTopic.highWatermark(lookups, settings.applicationId()),
                 DeploymentTopic.highWatermark(lookups, settings.applicationId()),

@@ -1,7 +1,6 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
-import io.streamwright.Dialect;
 import io.streamwright.assign.LayoutResolver.MissingGlobalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.StreamsException;
@@ -13,6 +12,7 @@ import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.settings.Dialect;
 import io.streamwright.task.TaskFailure;
 import io.streamwright.transaction.TransactionFailedException;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.assign.AssignorPlacement;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
@@ -12,9 +11,9 @@ import io.streamwright.assign.TaskInfos;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.assign.TopologyAgreement;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.MemberOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
@@ -30,6 +29,7 @@ import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.standby.LocalState;
 import io.streamwright.runtime.topics.ReplicaRacks;
+import io.streamwright.settings.Strictness;
 import io.streamwright.store.changelog.ChangelogOffsets;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
@@ -56,7 +56,7 @@ final class LocalMember implements RebalanceParticipant.Member {
     private final AppServices services;
     private final RuntimeSettings settings;
     private final StreamsConfig config;
-    private final LogClient log;
+    private final EngineLog log;
     private final LayoutTracker layout;
     private final TaskDirectories directories = new TaskDirectories();
     private final LocalState localState;
@@ -66,7 +66,7 @@ final class LocalMember implements RebalanceParticipant.Member {
     LocalMember(
             AppServices services,
             StreamsConfig config,
-            LogClient log,
+            EngineLog log,
             LayoutTracker layout,
             TaskDefinitions definitions) {
         this.services = services;

@@ -2,7 +2,7 @@ package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.MemberExpelledException;
 import java.util.ArrayList;
 import java.util.List;

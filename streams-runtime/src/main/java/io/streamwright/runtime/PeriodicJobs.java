@@ -1,13 +1,13 @@
 package io.streamwright.runtime;
 
-import io.streamwright.Dialect;
 import io.streamwright.change.deploy.FillEnd;
 import io.streamwright.errors.MissingSourceTopicException;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.status.StatusLoop;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
+import io.streamwright.settings.Dialect;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import java.time.Duration;
 import java.util.Set;
@@ -83,7 +83,7 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
         return parts.engine().services();
     }
 
-    private LogClient log() {
+    private EngineLog log() {
         return parts.engine().log();
     }
 }

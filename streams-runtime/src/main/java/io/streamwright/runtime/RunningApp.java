@@ -1,7 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.ThreadMetadata;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.status.ProgressMeter;
 import java.util.Optional;
@@ -81,7 +81,7 @@ final class RunningApp {
         return workers.applicationTasks();
     }
 
-    LogClient log() {
+    EngineLog log() {
         return engine.log();
     }
 

@@ -1,9 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.AutoOffsetReset;
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
@@ -12,6 +10,8 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.status.ErrorTimeline;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.Strictness;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.graph.MissingSerde;

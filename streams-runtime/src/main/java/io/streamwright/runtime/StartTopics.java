@@ -1,8 +1,6 @@
 package io.streamwright.runtime;
 
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
@@ -18,9 +16,9 @@ import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TopologyException;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.runtime.group.Failover;
@@ -31,6 +29,8 @@ import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.StreamTimeRetention;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.WindowChangelogs;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.Strictness;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
@@ -54,13 +54,13 @@ final class StartTopics {
 
     private final AppServices services;
     private final StreamsConfig config;
-    private final LogClient log;
+    private final EngineLog log;
     private final String applicationId;
     private final StartSteps steps;
     private final Optional<ShadowStart> shadow;
     private final TopicSetup setup;
 
-    StartTopics(AppServices services, StreamsConfig config, LogClient log) {
+    StartTopics(AppServices services, StreamsConfig config, EngineLog log) {
         this.services = services;
         this.config = config;
         this.log = log;

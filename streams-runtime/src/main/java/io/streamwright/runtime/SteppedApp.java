@@ -2,7 +2,6 @@ package io.streamwright.runtime;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
-import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
@@ -11,8 +10,8 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
@@ -27,6 +26,7 @@ import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.settings.Strictness;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
@@ -57,7 +57,7 @@ public final class SteppedApp {
     private final Blueprint blueprint;
     private final StreamsConfig config;
     private final RuntimeSettings settings;
-    private final LogClient log;
+    private final EngineLog log;
     private final Clock clock;
     private final AppMetrics metrics;
     private final Cleanup cleanup = new Cleanup();
@@ -71,7 +71,7 @@ public final class SteppedApp {
      * @param log the log client, which the caller must close
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
-    public SteppedApp(Topology topology, StreamsConfig config, LogClient log, Path stateDirectory, Clock clock) {
+    public SteppedApp(Topology topology, StreamsConfig config, EngineLog log, Path stateDirectory, Clock clock) {
         this(topology, config, log, stateDirectory, clock, UnaryOperator.identity());
     }
 
@@ -83,7 +83,7 @@ public final class SteppedApp {
     public SteppedApp(
             Topology topology,
             StreamsConfig config,
-            LogClient log,
+            EngineLog log,
             Path stateDirectory,
             Clock clock,
             UnaryOperator<Blueprint> adapt) {

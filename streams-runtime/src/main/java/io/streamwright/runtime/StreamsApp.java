@@ -1,8 +1,6 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Suppliers;
-import io.streamwright.ClassLoading;
-import io.streamwright.Dialect;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
@@ -10,9 +8,9 @@ import io.streamwright.change.shadow.ShadowTopology;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Interrupts;
@@ -29,6 +27,8 @@ import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.status.TaskReports;
+import io.streamwright.settings.ClassLoading;
+import io.streamwright.settings.Dialect;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
@@ -137,7 +137,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, StreamsConfig config) {
-        this(topology, config, Logs.installed());
+        this(topology, config, LogProviders.installed());
     }
 
     /**
@@ -159,7 +159,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /** Creates an application that reads wall-clock time from {@code time}. Timeouts use the system's clock. */
     public StreamsApp(Topology topology, StreamsConfig config, Time time) {
-        this(topology, config, Logs.installed(), new WallClock(time));
+        this(topology, config, LogProviders.installed(), new WallClock(time));
     }
 
     /** Creates an application whose Kafka clients come from a supplier. */
@@ -169,12 +169,16 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /** Creates an application whose Kafka clients come from a supplier. */
     public StreamsApp(Topology topology, StreamsConfig config, KafkaClientSupplier clients) {
-        this(topology, config, new SuppliedClients(Logs.installed(), clients));
+        this(topology, config, new SuppliedClients(LogProviders.installed(), clients));
     }
 
     /** Creates an application whose Kafka clients come from a supplier, with its own wall clock. */
     public StreamsApp(Topology topology, Properties props, KafkaClientSupplier clients, Time time) {
-        this(topology, new StreamsConfig(props), new SuppliedClients(Logs.installed(), clients), new WallClock(time));
+        this(
+                topology,
+                new StreamsConfig(props),
+                new SuppliedClients(LogProviders.installed(), clients),
+                new WallClock(time));
     }
 
     private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {
@@ -349,7 +353,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private RunningApp connect() {
         Map<String, Object> logSettings = new HashMap<>(config.originals());
         logSettings.put(StreamsConfig.CLIENT_ID_CONFIG, clientId);
-        LogClient log = logProvider.open(config.bootstrapServers(), logSettings);
+        EngineLog log = logProvider.open(config.bootstrapServers(), logSettings);
         cleanup.add(log::close);
         log.topics().waitForQuotaWhile(lifecycle::isActive);
         InstanceMetrics.addLog(metrics, log);

@@ -2,8 +2,8 @@ package io.streamwright.runtime;
 
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -19,7 +19,7 @@ record SuppliedClients(LogProvider logs, KafkaClientSupplier clients) implements
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         Map<String, Object> settings = new HashMap<>(config);
         settings.put(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG, clients);
         return logs.open(address, settings);

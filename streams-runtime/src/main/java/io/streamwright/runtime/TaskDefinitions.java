@@ -5,15 +5,15 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.Fills;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
@@ -45,7 +45,7 @@ final class TaskDefinitions {
     private static final String GLOBAL_DIRECTORY = "global";
 
     private final AppServices services;
-    private final LogClient log;
+    private final EngineLog log;
     private final Blueprint topology;
     private final RuntimeSettings settings;
     private final Fills fills;
@@ -60,13 +60,13 @@ final class TaskDefinitions {
     private final SerdeFactory newKeySerde;
     private final SerdeFactory newValueSerde;
 
-    TaskDefinitions(AppServices services, LogClient log) {
+    TaskDefinitions(AppServices services, EngineLog log) {
         this(services, log, Map.of(), new Fills(services.topology()), _ -> {}, Set.of(), Set.of(), _ -> {});
     }
 
     TaskDefinitions(
             AppServices services,
-            LogClient log,
+            EngineLog log,
             Map<String, KeyWatch> keyWatches,
             Fills fills,
             Consumer<TaskAccess> corrections,

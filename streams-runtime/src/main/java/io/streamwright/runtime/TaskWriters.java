@@ -5,10 +5,10 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.loop.Loops;
 import io.streamwright.store.TaskStore;
 import io.streamwright.topology.ShadowTopics;
@@ -60,7 +60,7 @@ final class TaskWriters {
             AppServices services,
             StreamsConfig config,
             TaskDefinitions definitions,
-            LogClient log,
+            EngineLog log,
             GroupMembership membership,
             List<TaskSpec> tasks,
             Loops loops) {
@@ -137,7 +137,7 @@ final class TaskWriters {
     }
 
     /** The name outlives the process if it can, so that a restart ends the transactions that a crash has left open. */
-    private String instanceName(LogClient log, GroupMembership membership) {
+    private String instanceName(EngineLog log, GroupMembership membership) {
         return membership
                 .instanceId()
                 .orElseGet(() ->

@@ -2,10 +2,10 @@ package io.streamwright.runtime;
 
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.client.Truncations;
 import io.streamwright.loop.Causes;
 import io.streamwright.metrics.WorkerMeter;

@@ -5,7 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.group.LayoutTracker;

@@ -14,8 +14,8 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.GroupReading;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
@@ -59,7 +59,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     /** Saves the state of a stopped application, or for a quick check all but the rows of the stores. */
     Manifest run(boolean withRows) {
         ApplicationLog application = inventory.application();
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         Set<TopicPartition> inputs = partitionsOf(Role.INPUT);
         Set<TopicPartition> internal = partitionsOf(Role.REPARTITION, Role.CHANGELOG);
         var reading = new GroupReading(inventory.offsets(), topics.stableOffsets(internal), false, Set.of());
@@ -137,7 +137,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     }
 
     private SavedTopic save(String name, Role role, Cut cut, TopicCopy copy, boolean compacts) {
-        LogTopics topics = inventory.application().log().topics();
+        LogAdmin topics = inventory.application().log().topics();
         TopicSpec spec = topics.describe(name).orElseThrow();
         List<TopicPartition> all = IntStream.range(0, spec.partitions())
                 .mapToObj(number -> new TopicPartition(name, number))

@@ -18,8 +18,8 @@ import io.streamwright.control.Origin;
 import io.streamwright.control.OutputEnds;
 import io.streamwright.control.Requests;
 import io.streamwright.control.Requests.Stage;
-import io.streamwright.log.LogErrors;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.loop.Causes;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.topology.ShadowTopics;
@@ -68,7 +68,7 @@ final class LiveCapture {
     private static final long RUNNING_POLL_MS = 200;
 
     private final ApplicationLog application;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final RunningInstances instances;
     private final Set<String> configuredOutputs;
     private final DraftDirectory draft;

@@ -3,8 +3,8 @@ package io.streamwright.savepoint;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.control.Partitioning;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.StoredSerde;

@@ -12,7 +12,7 @@ import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.graph.SkippedOffsets;
@@ -50,7 +50,7 @@ final class Redistribution {
     private final Map<String, SavedTopic> topics;
     private final TopicGrowth growth;
     private final Rescaling rescaling;
-    private final LogClient log;
+    private final EngineLog log;
     private final DraftDirectory draft;
     private final Map<String, WindowMove> windowsByStore = new HashMap<>();
     private final Map<String, Set<Bytes>> latestKeys = new HashMap<>();

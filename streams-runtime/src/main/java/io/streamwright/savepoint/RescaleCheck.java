@@ -8,8 +8,8 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -118,7 +118,7 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
     }
 
     private Optional<TopicPartition> firstMisplaced(SavedTopic input, int count, boolean hasGrown) {
-        LogTopics topics = target.log().topics();
+        LogAdmin topics = target.log().topics();
         Set<TopicPartition> partitions = target.partitionsOf(Set.of(input.name()));
         Map<TopicPartition, Long> ends = topics.endOffsets(partitions);
         Rescaling.Partitioner partitioner = rescaling.partitionerOf(Set.of(input.name()));

@@ -2,7 +2,7 @@ package io.streamwright.savepoint;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

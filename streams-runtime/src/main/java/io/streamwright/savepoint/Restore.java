@@ -9,11 +9,11 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
@@ -62,7 +62,7 @@ record Restore(
      * @param beforeGrowth throws if the inputs must no longer grow
      */
     void run(TransactionalWriter first, GroupMembership membership, RepairMark.Command command, Runnable beforeGrowth) {
-        LogTopics topics = target.log().topics();
+        LogAdmin topics = target.log().topics();
         Repair repair = plan.repair;
         Rewind rewind = command == RepairMark.Command.RESCALE ? Rewind.NOTHING : plan.rewind();
         Map<TopicPartition, OffsetAndMetadata> offsets =

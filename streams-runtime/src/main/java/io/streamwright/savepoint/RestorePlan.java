@@ -22,7 +22,7 @@ import io.streamwright.change.command.ReplayLedger;
 import io.streamwright.change.shadow.Copies;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.start.Offsets;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -77,7 +77,7 @@ final class RestorePlan {
 
     private final Preflight check;
     private final ApplicationLog target;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final RestoreOptions options;
     private boolean isSameLog;
 

@@ -15,8 +15,8 @@ import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.runtime.topics.StreamTimeRetention;
@@ -65,7 +65,7 @@ final class RestoredTopics {
     private final RestorePlan plan;
     private final StreamsConfig settings;
     private final Preflight check;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final TopicCreation creation;
     private final TopicTrial trial;
 

@@ -14,8 +14,8 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.KeyIndex;
 import io.streamwright.change.input.RetainedInput;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -61,7 +61,7 @@ final class SavedInputs {
     private final Manifest manifest;
     private final Path directory;
     private final Inventory inventory;
-    private final LogClient log;
+    private final EngineLog log;
     private final InputReaders readers;
     private final RetainedInput.State state;
 

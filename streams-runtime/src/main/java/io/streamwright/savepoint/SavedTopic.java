@@ -1,10 +1,10 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Streams;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.SinkDefinition;
 import java.util.HashMap;
 import java.util.List;
@@ -65,13 +65,13 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
     }
 
     /** Reads the records of an input that the application had not read, from a log that still has them. */
-    void forEachUnread(LogClient log, int number, Consumer<LogRecord> visitor) {
+    void forEachUnread(EngineLog log, int number, Consumer<LogRecord> visitor) {
         Partition saved = partitions.get(number);
         forEachInLog(log, number, saved.committed.offset(), saved.endOffset, visitor);
     }
 
     /** Visits the committed records that the log has in a range of a partition's offsets. */
-    void forEachInLog(LogClient log, int number, long startOffset, long endOffset, Consumer<LogRecord> visitor) {
+    void forEachInLog(EngineLog log, int number, long startOffset, long endOffset, Consumer<LogRecord> visitor) {
         CommittedScan.scan(log, new TopicPartition(name, number), startOffset, endOffset, record -> {
             if (record.offset() < endOffset) {
                 visitor.accept(record);
@@ -89,7 +89,7 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
     }
 
     /** Returns whether a log has the very topic that was saved. */
-    boolean isIn(LogTopics topics) {
+    boolean isIn(LogAdmin topics) {
         return topics.names().contains(name)
                 && id.equals(topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID));
     }

@@ -14,12 +14,12 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.OutputEnds;
 import io.streamwright.control.RepairMark;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogErrors;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Causes;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class Savepoints {
         }
         try (var draft = new DraftDirectory(directory);
                 ApplicationLog application = ApplicationLog.openEvenIfRunning(
-                                settings, provider.orElseGet(Logs::installed))
+                                settings, provider.orElseGet(LogProviders::installed))
                         .acceptingRetired(savesRetired)) {
             if (savesRetired) {
                 refuseIfClearedUp(application);
@@ -158,7 +158,7 @@ public final class Savepoints {
      */
     public List<String> restore(Savepoint savepoint, RestoreOptions options) {
         String address = settings.bootstrapServers();
-        boolean isMissing = provider.isEmpty() && !Logs.mayExist(address);
+        boolean isMissing = provider.isEmpty() && !LogProviders.mayExist(address);
         if (isMissing || options.isDryRun) {
             // An empty log stands in for a missing one, so that a refusal leaves no directory behind.
             try (ApplicationLog target = open(isMissing ? "memory:instead of " + address : address)) {
@@ -188,7 +188,7 @@ public final class Savepoints {
     /** Where topic ids cannot be compared, the inputs are the saved ones only if the log's history has the savepoint. */
     private static Savepoint identified(Savepoint savepoint, ApplicationLog target) {
         Manifest manifest = savepoint.manifest;
-        LogTopics topics = target.log().topics();
+        LogAdmin topics = target.log().topics();
         Set<String> listed = topics.names();
         for (SavedTopic input : savepoint.manifest.topics(SavedTopic.Role.INPUT)) {
             Uuid present = listed.contains(input.name())
@@ -358,8 +358,9 @@ public final class Savepoints {
     private ApplicationLog open(String address) {
         return ApplicationLog.open(
                 settings,
-                (_, clients) ->
-                        provider.isPresent() ? provider.get().open(address, clients) : Logs.open(address, clients));
+                (_, clients) -> provider.isPresent()
+                        ? provider.get().open(address, clients)
+                        : LogProviders.open(address, clients));
     }
 
     /** What follows the checks. */

@@ -13,10 +13,10 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class ShadowRestore {
         this.check = check;
         this.names = new ShadowTopics(check.application().id());
         this.savedNames = new ShadowTopics(manifest.applicationId());
-        LogClient log = check.application().log();
+        EngineLog log = check.application().log();
         boolean wasShadow =
                 ShadowTopics.of(settings).isPresent() || log.topics().names().contains(names.mark());
         boolean wroteOutputs = names.equals(savedNames)

@@ -11,8 +11,8 @@ import io.streamwright.change.input.InputUse;
 import io.streamwright.change.input.KeyIndex;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.graph.SkippedOffsets;
 import io.streamwright.topology.RowKind;
@@ -79,7 +79,7 @@ final class SourceRows {
     }
 
     /** Adds the rows of the compacted topics that this user may read. */
-    static Manifest save(Manifest manifest, LogClient log, DraftDirectory draft) {
+    static Manifest save(Manifest manifest, EngineLog log, DraftDirectory draft) {
         InputReaders readers = InputReaders.in(manifest.deployment(), Map.of());
         Map<String, List<RecordFile>> files = new HashMap<>();
         List<String> doubts = new ArrayList<>();

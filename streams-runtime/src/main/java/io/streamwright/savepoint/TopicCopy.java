@@ -7,12 +7,12 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.ImmutableLongArray;
 import io.streamwright.change.command.Inventory;
 import io.streamwright.control.GroupReading;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Arrays;
@@ -40,14 +40,14 @@ final class TopicCopy implements AutoCloseable {
     private static final long MAX_STALL_MS = 60_000;
     private static final long REPORT_INTERVAL_MS = 5_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final LogReader reader;
     private final DraftDirectory draft;
     private final Clock clock;
     private final Consumer<String> progress;
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
 
-    TopicCopy(LogClient log, DraftDirectory draft, Clock clock, Consumer<String> progress) {
+    TopicCopy(EngineLog log, DraftDirectory draft, Clock clock, Consumer<String> progress) {
         this.topics = log.topics();
         this.reader = log.openReader(ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE), /* isBounded= */ true);
         this.draft = draft;

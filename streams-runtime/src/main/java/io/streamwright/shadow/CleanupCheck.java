@@ -10,8 +10,8 @@ import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Cut;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  */
 record CleanupCheck(User own, User ofOriginal, Set<String> accepted) {
     /** A connection, and the means to open another like it. */
-    record User(StreamsConfig settings, LogProvider logs, LogClient log) {}
+    record User(StreamsConfig settings, LogProvider logs, EngineLog log) {}
 
     List<Leftovers> leftoversOf(String id) {
         Inventory selected = inventoryOf(id, own, "");

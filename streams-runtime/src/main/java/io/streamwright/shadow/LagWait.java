@@ -10,8 +10,8 @@ import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.Collection;
@@ -39,7 +39,7 @@ final class LagWait {
     private static final long MAX_COMMIT_DELAY_MS = 35_000;
 
     private final ApplicationLog shadow;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final ShadowTopics names;
     private final ShadowRecord record;
     private final Consumer<String> progress;

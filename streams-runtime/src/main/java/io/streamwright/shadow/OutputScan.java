@@ -7,9 +7,9 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.PeekingIterator;
 import io.streamwright.change.shadow.ShadowRecord;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.shadow.ComparedOutput.Example;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.shadow.Fingerprint.Age;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param mayRepeat whether the original was restored or reset
  */
 record OutputScan(
-        LogClient log,
+        EngineLog log,
         ShadowTopics names,
         ShadowRecord.Beginning beginning,
         Set<String> wholeOutputs,

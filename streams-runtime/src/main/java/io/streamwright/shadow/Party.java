@@ -14,8 +14,8 @@ import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.loop.Nonces;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.task.input.CommittedTime;
@@ -65,7 +65,7 @@ final class Party implements AutoCloseable {
         return application.id();
     }
 
-    LogTopics topics() {
+    LogAdmin topics() {
         return application.log().topics();
     }
 

@@ -2,8 +2,8 @@ package io.streamwright.shadow;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +104,7 @@ public final class ShadowCleanup {
         if (provider.isEmpty()) {
             ApplicationLog.requireLog(settings, "cleared up");
         }
-        LogProvider logs = provider.orElseGet(Logs::installed);
+        LogProvider logs = provider.orElseGet(LogProviders::installed);
         try (ApplicationLog selected = ApplicationLog.openEvenIfRunning(settings, logs);
                 ApplicationLog other = ApplicationLog.openEvenIfRunning(ofOriginal, logs)) {
             var check = new CleanupCheck(

@@ -14,10 +14,10 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.TableOutput;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
@@ -132,13 +132,13 @@ public final class ShadowComparison {
      */
     public List<ComparedOutput> run(Consumer<String> progress) {
         ApplicationLog.requireLog(settings, "compared");
-        return run(Logs.installed(), CommandTime.SYSTEM, progress);
+        return run(LogProviders.installed(), CommandTime.SYSTEM, progress);
     }
 
     List<ComparedOutput> run(LogProvider logs, CommandTime time, Consumer<String> progress) {
         Map<String, Object> clients = new HashMap<>(settings.originals());
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
-        try (LogClient log = logs.open(settings.bootstrapServers(), clients)) {
+        try (EngineLog log = logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
             ApplicationLog application = ApplicationLog.target(names.id(), log);
             application.checkRole();
@@ -195,14 +195,14 @@ public final class ShadowComparison {
     }
 
     /** A restore or reset makes an application write its events again. */
-    private static boolean mayHaveRepeated(LogClient log, String original) {
+    private static boolean mayHaveRepeated(EngineLog log, String original) {
         return !new DeploymentTopic(log, original)
                 .readIfAllowed().events().rewinds().values().stream().allMatch(Rewind.NOTHING::equals);
     }
 
     /** A script launches the shadow and the comparison together. */
     private static void awaitFirstStart(
-            LogClient log, ShadowTopics names, CommandTime time, Consumer<String> progress) {
+            EngineLog log, ShadowTopics names, CommandTime time, Consumer<String> progress) {
         for (long waitedMs = 0; waitedMs < MAX_START_MS; waitedMs += POLL_MS) {
             if (ShadowRecord.read(log, names).filter(ShadowRecord::hasStarted).isPresent()) {
                 return;

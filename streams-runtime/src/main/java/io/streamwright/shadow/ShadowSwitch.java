@@ -5,8 +5,8 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.shadow.ShadowRecord;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.List;
@@ -154,6 +154,6 @@ public final class ShadowSwitch {
     }
 
     private LogProvider logs() {
-        return provider.orElseGet(Logs::installed);
+        return provider.orElseGet(LogProviders::installed);
     }
 }

@@ -2,9 +2,9 @@ package io.streamwright.shadow;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
-import io.streamwright.log.LogProvider;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.replay.DeadLetter;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Collections;

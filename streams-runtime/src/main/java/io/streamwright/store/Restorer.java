@@ -2,7 +2,7 @@ package io.streamwright.store;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.store.changelog.ChangelogFollower;
@@ -41,7 +41,7 @@ public final class Restorer implements AutoCloseable {
     /** Short, because neither input nor the result of a commit ends the wait. */
     private static final Duration MAX_POLL_WAIT = Duration.ofMillis(2);
 
-    private final LogClient log;
+    private final EngineLog log;
     private final RestoreProgress progress;
     private final PartitionLookups lookups;
     private final Optional<Snapshots> snapshots;
@@ -52,11 +52,11 @@ public final class Restorer implements AutoCloseable {
     /** Grows while polls return nothing, so that a flowing restore loses little time and a stalled one costs little. */
     private long waitMs;
 
-    public Restorer(LogClient log, RestoreProgress progress) {
+    public Restorer(EngineLog log, RestoreProgress progress) {
         this(log, new PartitionLookups(log), progress, Optional.empty());
     }
 
-    public Restorer(LogClient log, PartitionLookups lookups, RestoreProgress progress, Optional<Snapshots> snapshots) {
+    public Restorer(EngineLog log, PartitionLookups lookups, RestoreProgress progress, Optional<Snapshots> snapshots) {
         this.snapshots = snapshots;
         this.log = log;
         this.progress = progress;

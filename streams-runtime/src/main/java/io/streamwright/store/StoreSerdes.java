@@ -1,14 +1,14 @@
 package io.streamwright.store;
 
 import com.google.common.base.Throwables;
-import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Causes;
 import io.streamwright.processor.StateStoreContext;
-import io.streamwright.state.KeyValueStoreSpec;
-import io.streamwright.state.OperatorRows;
-import io.streamwright.state.StoreSpec;
+import io.streamwright.settings.Dialect;
+import io.streamwright.state.spec.KeyValueStoreSpec;
+import io.streamwright.state.spec.OperatorRows;
+import io.streamwright.state.spec.StoreSpec;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;

@@ -8,7 +8,7 @@ import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.state.spec.BufferStoreSpec;
 import io.streamwright.store.buffer.BufferFormat;
 import io.streamwright.store.buffer.BufferSummary;
 import io.streamwright.store.buffer.BufferedUpdate;

@@ -1,6 +1,6 @@
 package io.streamwright.store;
 
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.store.changelog.Divergence;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.committed.BytesIterator;

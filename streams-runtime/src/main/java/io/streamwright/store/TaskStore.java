@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
-import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 

@@ -12,7 +12,7 @@ import io.streamwright.query.PositionBound;
 import io.streamwright.query.Query;
 import io.streamwright.query.QueryConfig;
 import io.streamwright.query.QueryResult;
-import io.streamwright.state.StoreSpec;
+import io.streamwright.state.spec.StoreSpec;
 import io.streamwright.store.query.QueryExecutor;
 import io.streamwright.store.query.ShownValues;
 import io.streamwright.store.query.StoreStatus;

@@ -1,12 +1,11 @@
 package io.streamwright.store;
 
 import com.google.common.math.LongMath;
-import io.streamwright.Strictness;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
-import io.streamwright.state.KeepsHeaders;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.TimestampedWindowStoreWithHeaders;
@@ -15,7 +14,8 @@ import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.WindowBytesStoreSupplier;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
-import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.state.spec.KeepsHeaders;
+import io.streamwright.state.spec.WindowStoreSpec;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;

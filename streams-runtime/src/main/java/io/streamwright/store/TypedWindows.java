@@ -7,7 +7,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.StoreSpec;
+import io.streamwright.state.spec.StoreSpec;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.ValueLayout;

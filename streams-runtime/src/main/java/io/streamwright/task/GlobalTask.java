@@ -1,7 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
@@ -11,10 +11,10 @@ import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.TaskStore;
 import io.streamwright.store.changelog.Divergence;
 import io.streamwright.store.changelog.Replica;

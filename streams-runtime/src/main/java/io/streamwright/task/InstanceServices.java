@@ -1,6 +1,6 @@
 package io.streamwright.task;
 
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;

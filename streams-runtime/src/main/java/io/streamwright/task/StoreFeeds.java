@@ -1,6 +1,6 @@
 package io.streamwright.task;
 
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.store.TaskStores;
 import io.streamwright.task.fault.RecordHandlers;

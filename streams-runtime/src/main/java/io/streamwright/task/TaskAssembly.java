@@ -1,7 +1,7 @@
 package io.streamwright.task;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;

@@ -1,9 +1,9 @@
 package io.streamwright.task;
 
-import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.Dialect;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.transaction.TransactionFailedException;
 import java.util.Arrays;

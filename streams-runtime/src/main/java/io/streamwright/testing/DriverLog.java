@@ -1,14 +1,14 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.EmbeddedLogSettings;
 import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
@@ -47,7 +47,7 @@ final class DriverLog implements AutoCloseable {
             Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(Integer.MAX_VALUE));
 
     private final EmbeddedLog log;
-    private final LogClient client;
+    private final EngineLog client;
     private final LogReader reader;
     private final TransactionalWriter writer;
     private final Map<String, Deque<ProducerRecord<byte[], byte[]>>> produced = new LinkedHashMap<>();
@@ -74,7 +74,7 @@ final class DriverLog implements AutoCloseable {
     }
 
     /** Returns a client for the application. */
-    LogClient newClient() {
+    EngineLog newClient() {
         return new DriverLogClient(log.client(), this::offsets, this::create);
     }
 

@@ -1,21 +1,21 @@
 package io.streamwright.testing;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.BrokerlessClient;
 import io.streamwright.log.client.BrokerlessTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionListing;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,10 +38,10 @@ import org.apache.kafka.common.Uuid;
  *     application sees
  * @param createTopic creates the topics that the application asks for
  */
-record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic)
+record DriverLogClient(EngineLog log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic)
         implements BrokerlessClient {
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return new Topics();
     }
 
@@ -142,7 +142,7 @@ record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<T
     }
 
     private final class Topics implements BrokerlessTopics {
-        private final LogTopics topics = log.topics();
+        private final LogAdmin topics = log.topics();
 
         private Map<TopicPartition, Long> fromLog(Map<TopicPartition, Long> logOffsets) {
             return Map.copyOf(Maps.transformEntries(logOffsets, offsets.get()::fromLog));

@@ -1,7 +1,6 @@
 package io.streamwright.testing;
 
 import io.streamwright.processor.StateStore;
-import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
@@ -13,6 +12,7 @@ import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.TimestampedWindowStoreWithHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
+import io.streamwright.state.spec.KeepsHeaders;
 import io.streamwright.task.Task;
 import java.util.Collection;
 import java.util.LinkedHashMap;

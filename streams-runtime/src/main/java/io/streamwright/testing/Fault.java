@@ -1,6 +1,6 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,19 +35,19 @@ final class Faults {
     /** The faults that no close has checked yet, also those that were cleared. */
     private final Queue<Fault> unchecked = new ConcurrentLinkedQueue<>();
 
-    private final Set<LogClient> openClients = ConcurrentHashMap.newKeySet();
+    private final Set<EngineLog> openClients = ConcurrentHashMap.newKeySet();
 
     void arm(Fault fault) {
         unchecked.add(fault);
         armed.add(fault);
     }
 
-    void opened(LogClient client) {
+    void opened(EngineLog client) {
         openClients.add(client);
     }
 
     /** Warns once of each fault that has never fired, unless another client could still trigger it. */
-    void closed(LogClient client) {
+    void closed(EngineLog client) {
         openClients.remove(client);
         if (openClients.isEmpty()) {
             warnOfUnfired();

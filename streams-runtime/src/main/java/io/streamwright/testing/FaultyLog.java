@@ -1,8 +1,8 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import java.util.Map;
 
 /**
@@ -39,7 +39,7 @@ public final class FaultyLog implements LogProvider {
 
     /** Creates a wrapper around the installed log providers; see {@link Logs}. */
     public FaultyLog() {
-        this(Logs.installed());
+        this(LogProviders.installed());
     }
 
     private FaultyLog(LogProvider log) {
@@ -62,7 +62,7 @@ public final class FaultyLog implements LogProvider {
     }
 
     /** Wraps an open client so that faults apply to it. Closing the wrapper closes the client. */
-    public LogClient wrap(LogClient client) {
+    public EngineLog wrap(EngineLog client) {
         var wrapper = new FaultyLogClient(client, faults);
         faults.opened(wrapper);
         return wrapper;
@@ -79,7 +79,7 @@ public final class FaultyLog implements LogProvider {
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
-        return wrap(faults.get(Invocation.of(LogCall.OPEN_LOG), () -> log.open(address, config), LogClient::close));
+    public EngineLog open(String address, Map<String, ?> config) {
+        return wrap(faults.get(Invocation.of(LogCall.OPEN_LOG), () -> log.open(address, config), EngineLog::close));
     }
 }

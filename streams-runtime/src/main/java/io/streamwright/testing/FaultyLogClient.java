@@ -1,17 +1,17 @@
 package io.streamwright.testing;
 
 import io.streamwright.ClientInstanceIds;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,22 +26,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
-final class FaultyLogClient implements LogClient {
-    private final LogClient log;
+final class FaultyLogClient implements EngineLog {
+    private final EngineLog log;
     private final Faults faults;
 
-    FaultyLogClient(LogClient log, Faults faults) {
+    FaultyLogClient(EngineLog log, Faults faults) {
         this.log = log;
         this.faults = faults;
     }
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return new FaultyTopics(log.topics(), faults);
     }
 
     @Override
-    public LogClient forBookkeeping() {
+    public EngineLog forBookkeeping() {
         return log.forBookkeeping();
     }
 

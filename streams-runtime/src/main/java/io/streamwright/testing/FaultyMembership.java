@@ -1,7 +1,7 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Peers;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.Peers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
+import io.streamwright.log.client.TransactionListing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,11 +24,11 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Injects faults into topic and offset requests. */
-final class FaultyTopics implements LogTopics {
-    private final LogTopics topics;
+final class FaultyTopics implements LogAdmin {
+    private final LogAdmin topics;
     private final Faults faults;
 
-    FaultyTopics(LogTopics topics, Faults faults) {
+    FaultyTopics(LogAdmin topics, Faults faults) {
         this.topics = topics;
         this.faults = faults;
     }

@@ -1,11 +1,11 @@
 package io.streamwright.testing;
 
 import io.streamwright.errors.ProducerUnusableException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogErrors;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.loop.Causes;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.streamwright.testing;
 
 import com.google.common.collect.Lists;
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

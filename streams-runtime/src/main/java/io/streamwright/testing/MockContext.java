@@ -1,9 +1,7 @@
 package io.streamwright.testing;
 
-import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
-import io.streamwright.Strictness;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.CommitCallback;
 import io.streamwright.processor.ProcessorContext;
@@ -14,6 +12,8 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.To;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.settings.RawSettings;
+import io.streamwright.settings.Strictness;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,13 +1,13 @@
 package io.streamwright.testing;
 
-import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
+import io.streamwright.settings.RawSettings;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreWithHeaders;

@@ -1,7 +1,7 @@
 package io.streamwright.transaction;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.view.CommitInFlight;
 import java.util.HashMap;

@@ -41,7 +41,7 @@ public final class RetryPolicy {
         this.sinceMs = sinceMs;
     }
 
-    /** Returns a policy that also retries a few unknown errors, since a {@link io.streamwright.log.LogReader} keeps its positions when a poll fails. */
+    /** Returns a policy that also retries a few unknown errors, since a {@link io.streamwright.log.client.LogReader} keeps its positions when a poll fails. */
     public static RetryPolicy forPolls(ErrorRules rules) {
         return new RetryPolicy(rules, MAX_UNKNOWN_POLL_ERRORS, NOT_RETRYING);
     }

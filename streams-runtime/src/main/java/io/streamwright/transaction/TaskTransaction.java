@@ -8,9 +8,9 @@ import static io.streamwright.transaction.TransactionState.OPEN;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.errors.UnknownOutcomeException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.LogErrors;
-import io.streamwright.log.RecordRejectedException;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.RecordRejectedException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.streamwright.transaction;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.topology.UndoLog;
 import java.util.Map;
 import java.util.Set;

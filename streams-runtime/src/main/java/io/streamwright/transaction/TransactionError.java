@@ -1,6 +1,6 @@
 package io.streamwright.transaction;
 
-import io.streamwright.log.BatchRejectedException;
+import io.streamwright.log.client.BatchRejectedException;
 import io.streamwright.loop.Causes;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;

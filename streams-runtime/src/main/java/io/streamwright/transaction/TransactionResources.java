@@ -1,6 +1,6 @@
 package io.streamwright.transaction;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.Restorer;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public record TransactionResources(
         TaskId task,
-        LogClient log,
+        EngineLog log,
         TaskWriter writer,
         Restorer restorer,
         ErrorRules errors,

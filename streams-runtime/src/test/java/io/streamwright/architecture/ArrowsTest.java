@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import java.util.stream.Stream;
 
 /** Dependencies between packages go one way. */

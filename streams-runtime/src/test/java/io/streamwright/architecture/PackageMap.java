@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Which package may use which. */
 final class PackageMap {
     private static final String ROOT = "io.streamwright";
-    private static final String USED_BY_ALL = ROOT + ".bytes";
+    private static final Set<String> USED_BY_ALL = Set.of(ROOT + ".bytes", ROOT + ".settings");
     private static final String PUBLIC = ". kstream processor state query errors sink";
 
     /**
@@ -29,6 +29,7 @@ final class PackageMap {
             query         : PUBLIC
             errors        : PUBLIC
             sink          : PUBLIC
+            settings      : PUBLIC
             topology      : PUBLIC
             placement     : PUBLIC
             json          : errors
@@ -100,7 +101,7 @@ final class PackageMap {
         String from = rowOf(fromPackage).orElseThrow();
         return rowOf(toPackage)
                 .map(to -> to.equals(from)
-                        || to.equals(USED_BY_ALL)
+                        || USED_BY_ALL.contains(to)
                         || MAY_USE.get(from).contains(to))
                 .orElse(false);
     }

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.control.DeploymentImage.Presence;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.SteppedLoops;
@@ -35,12 +35,12 @@ final class DeploymentTopicTest {
     @TempDir
     private Path directory;
 
-    private LogClient log;
+    private EngineLog log;
     private DeploymentTopic topic;
 
     @BeforeEach
     void openLog() {
-        log = Logs.open("embedded:" + directory, Map.of());
+        log = LogProviders.open("embedded:" + directory, Map.of());
         topic = new DeploymentTopic(log, "app");
     }
 

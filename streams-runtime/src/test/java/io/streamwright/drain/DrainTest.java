@@ -12,10 +12,10 @@ import io.streamwright.kstream.Async;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.processor.PunctuationType;
@@ -136,10 +136,10 @@ final class DrainTest {
         harness.write("in", List.of(new ProducerRecord<>("in", null, 100L, "ann", "order")));
         LogProvider provider = Proxies.mapping(
                 LogProvider.class,
-                Logs.installed(),
+                LogProviders.installed(),
                 "open",
-                (LogClient log) -> Proxies.mapping(
-                        LogClient.class,
+                (EngineLog log) -> Proxies.mapping(
+                        EngineLog.class,
                         log,
                         "openWriter",
                         (TransactionalWriter writer) ->
@@ -251,7 +251,7 @@ final class DrainTest {
         var command = new RestrictedLog();
         command.isOpenElsewhere = true;
 
-        assertThatThrownBy(() -> ApplicationDrain.of(settings, command.around(Logs.installed()))
+        assertThatThrownBy(() -> ApplicationDrain.of(settings, command.around(LogProviders.installed()))
                         .drain(LONG))
                 .hasMessageContaining("no instance of application app runs");
     }

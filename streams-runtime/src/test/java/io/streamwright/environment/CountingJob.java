@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class CountingJob {
         builder.stream("isolated-in").groupByKey().count().toStream().to("isolated-out");
         var strings = new StringDeserializer();
 
-        try (LogClient log = Logs.open(address + " ", Map.of("embedded.flush", "os "))) {
+        try (EngineLog log = LogProviders.open(address + " ", Map.of("embedded.flush", "os "))) {
             List.of("in", "out", "dead")
                     .forEach(name -> log.topics().create(new TopicSpec("isolated-" + name, 1, Map.of())));
             try (var input = TopicWriter.open(address, "isolated-in", new StringSerializer(), new StringSerializer())) {

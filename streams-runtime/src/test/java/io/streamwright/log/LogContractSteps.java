@@ -1,5 +1,11 @@
 package io.streamwright.log;
 
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.TopicPartition;
 
-/** The steps that contract tests share. They use only {@link LogClient}. */
+/** The steps that contract tests share. They use only {@link EngineLog}. */
 interface LogContractSteps {
     TopicPartition P0 = new TopicPartition("words", 0);
     TopicPartition P1 = new TopicPartition("words", 1);
@@ -19,7 +25,7 @@ interface LogContractSteps {
     Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
 
     /** Returns the log of this test, with the topic of the partitions above. */
-    LogClient log();
+    EngineLog log();
 
     /** Closes and reopens the log, keeping its data. */
     void reopen();

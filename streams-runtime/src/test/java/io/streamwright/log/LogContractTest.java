@@ -1,16 +1,17 @@
 package io.streamwright.log;
 
+import io.streamwright.log.client.EngineLog;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** The contract of {@link LogClient}. Each log's test extends this class and opens the log. */
+/** The contract of {@link EngineLog}. Each log's test extends this class and opens the log. */
 public abstract class LogContractTest
         implements TransactionContract, FencingContract, OffsetContract, ReadingContract, TopicContract {
-    private LogClient log;
+    private EngineLog log;
 
     /** Opens this test's log. A second call reopens it with its data. */
-    protected abstract LogClient open();
+    protected abstract EngineLog open();
 
     @BeforeEach
     void openWithTopic() {
@@ -24,7 +25,7 @@ public abstract class LogContractTest
     }
 
     @Override
-    public LogClient log() {
+    public EngineLog log() {
         return log;
     }
 

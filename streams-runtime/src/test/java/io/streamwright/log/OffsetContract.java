@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionalWriter;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -101,7 +104,7 @@ interface OffsetContract extends LogContractSteps {
         writer.begin();
         writer.addOffsets(Map.of(P1, new OffsetAndMetadata(9)), member);
         commit(writer);
-        LogTopics topics = log().topics();
+        LogAdmin topics = log().topics();
         assertThat(topics.hasMembers("app")).isTrue();
         assertThatThrownBy(() -> topics.deleteGroup("app")).isInstanceOf(GroupNotEmptyException.class);
         member.close();

@@ -1,6 +1,8 @@
 package io.streamwright.log;
 
 import io.streamwright.log.client.BrokerlessClient;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.LogGauge;
 import java.util.List;
 import java.util.Optional;
 

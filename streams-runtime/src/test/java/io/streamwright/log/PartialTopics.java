@@ -1,6 +1,7 @@
 package io.streamwright.log;
 
 import io.streamwright.log.client.BrokerlessTopics;
+import io.streamwright.log.client.TransactionListing;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;

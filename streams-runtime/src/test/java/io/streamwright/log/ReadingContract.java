@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -6,6 +6,9 @@ import static io.streamwright.log.LogContractSteps.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,6 +2,8 @@ package io.streamwright.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class TopicWriterCloseTest {
     private static final String TOPIC = "lines";
 
-    private final LogClient log = Logs.open("memory:topic-writer-close", Map.of());
+    private final EngineLog log = LogProviders.open("memory:topic-writer-close", Map.of());
 
     @BeforeEach
     void createTopic() {

@@ -3,6 +3,16 @@ package io.streamwright.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +38,7 @@ final class TopicWriterFailureTest {
     private static final String WRITER = "copy";
 
     private final KafkaException diskFull = new KafkaStorageException("disk full");
-    private final FailingLog log = new FailingLog(Logs.open("memory:topic-writer-failure", Map.of()));
+    private final FailingLog log = new FailingLog(LogProviders.open("memory:topic-writer-failure", Map.of()));
 
     @BeforeEach
     void createTopic() {
@@ -134,18 +144,18 @@ final class TopicWriterFailureTest {
 
     /** A log in memory whose writers fail when told to. */
     private static final class FailingLog implements PartialClient {
-        private final LogClient real;
+        private final EngineLog real;
         private final Queue<KafkaException> commitFailures = new ArrayDeque<>();
         private final Queue<KafkaException> lostResponses = new ArrayDeque<>();
         private final Queue<KafkaException> abortFailures = new ArrayDeque<>();
         private int aborts;
 
-        FailingLog(LogClient real) {
+        FailingLog(EngineLog real) {
             this.real = real;
         }
 
         @Override
-        public LogTopics topics() {
+        public LogAdmin topics() {
             return real.topics();
         }
 

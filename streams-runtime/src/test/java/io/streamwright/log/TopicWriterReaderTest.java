@@ -3,6 +3,9 @@ package io.streamwright.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProviders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +35,11 @@ final class TopicWriterReaderTest {
     private static final String ADDRESS = "memory:typed";
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    private LogClient log;
+    private EngineLog log;
 
     @BeforeEach
     void open() {
-        log = Logs.open(ADDRESS, Map.of());
+        log = LogProviders.open(ADDRESS, Map.of());
         log.topics().create(new TopicSpec("t", 3, Map.of()));
     }
 

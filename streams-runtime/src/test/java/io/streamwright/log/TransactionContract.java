@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

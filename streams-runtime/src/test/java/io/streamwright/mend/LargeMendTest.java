@@ -9,8 +9,8 @@ import com.google.common.collect.Lists;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.QueryableStoreTypes;
@@ -44,8 +44,8 @@ final class LargeMendTest {
 
     @Test
     void filterRejectsHalfOfTheRows_outputIsMendedWhileItsTaskTakesInput() throws Exception {
-        try (var harness =
-                new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"))) {
+        try (var harness = new AppHarness(
+                directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
             Iterators.partition(IntStream.range(0, ROWS).iterator(), 50_000)

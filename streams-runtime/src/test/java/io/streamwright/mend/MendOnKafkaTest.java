@@ -8,8 +8,8 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.LongRuns;
@@ -47,8 +47,8 @@ final class MendOnKafkaTest {
 
     @Test
     void outputsAreFilteredAddedAndRecreated_eachEndsWithTheBatchResult() throws Exception {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             Stream.of("-in", "-large", "-added", "-recreated").forEach(topic -> harness.createTopic(id + topic, 3));
             update(harness, 3 * KEYS);
             try (StreamsApp app = start(harness, "a", false)) {

@@ -25,10 +25,10 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.reset.ApplicationReset;
@@ -741,7 +741,7 @@ final class OutputMendTest extends OutputsFixture {
         return SimulatedMend.commandFor(
                 app,
                 log -> Proxies.mapping(
-                        LogClient.class,
+                        EngineLog.class,
                         log,
                         "openWriter",
                         (TransactionalWriter writer) ->

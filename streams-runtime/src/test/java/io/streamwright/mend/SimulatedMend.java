@@ -1,8 +1,8 @@
 package io.streamwright.mend;
 
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
@@ -28,16 +28,16 @@ public final class SimulatedMend {
     }
 
     /** Returns a command that has accepted the question, with a wrapper around its connection. */
-    static OutputMend commandFor(SimulatedApp app, UnaryOperator<LogClient> wrapper) {
+    static OutputMend commandFor(SimulatedApp app, UnaryOperator<EngineLog> wrapper) {
         return OutputMend.of(app.settingsOfTools(), logOf(app, wrapper)).accepting(OutputMend.OTHER_PRODUCERS);
     }
 
-    static LogProvider logOf(SimulatedApp app, UnaryOperator<LogClient> wrapper) {
+    static LogProvider logOf(SimulatedApp app, UnaryOperator<EngineLog> wrapper) {
         return Proxies.mapping(
                 LogProvider.class,
                 app.logOfTools(),
                 "open",
-                (LogClient log) -> Proxies.around(LogClient.class, wrapper.apply(log), (method, arguments, call) -> {
+                (EngineLog log) -> Proxies.around(EngineLog.class, wrapper.apply(log), (method, arguments, call) -> {
                     if (method.equals("join") && app.instances().stream().anyMatch(SimulatedInstance::isUp)) {
                         throw new GroupMaxSizeReachedException("the group has members");
                     }

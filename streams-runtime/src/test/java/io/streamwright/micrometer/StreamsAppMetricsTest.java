@@ -12,10 +12,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class StreamsAppMetricsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final String address = "memory:" + UUID.randomUUID();
-    private final LogClient log = Logs.installed().open(address, Map.of());
+    private final EngineLog log = LogProviders.installed().open(address, Map.of());
     private final MeterRegistry registry = new SimpleMeterRegistry();
 
     private StreamsApp app;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.savepoint.Rescaling;
@@ -59,7 +59,7 @@ final class MigrationTest {
     private Path directory;
 
     private final KafkaBroker broker = KafkaBroker.shared();
-    private final LogClient log = Logs.open(broker.address(), Map.of());
+    private final EngineLog log = LogProviders.open(broker.address(), Map.of());
     private KafkaProducer<String, String> producer;
 
     @BeforeEach

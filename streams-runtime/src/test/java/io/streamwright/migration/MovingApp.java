@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.StreamsApp;
 import java.time.Duration;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ import org.apache.kafka.streams.KafkaStreams;
  * @param after the topology for this library
  */
 record MovingApp(
-        LogClient log,
+        EngineLog log,
         Properties settings,
         String topics,
         Set<String> inputs,

@@ -7,10 +7,10 @@ import com.google.common.collect.Iterables;
 import io.streamwright.dsl.fixture.KafkaSerdeTopologies;
 import io.streamwright.dsl.fixture.SerdeTopologies;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.QuickShare;
 import io.streamwright.testing.SchemaIds;
@@ -71,7 +71,7 @@ final class SerdesAcrossRestartsTest {
     private Path directory;
 
     private final String address = KafkaBroker.shared().address();
-    private final LogClient log = Logs.open(address, Map.of());
+    private final EngineLog log = LogProviders.open(address, Map.of());
 
     private record Run(String disk, List<String> records) {
         Run(String disk, String... records) {

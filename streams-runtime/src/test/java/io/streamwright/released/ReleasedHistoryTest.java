@@ -12,12 +12,12 @@ import io.streamwright.change.command.History;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetter;
 import io.streamwright.replay.DeadLetterQueue;
@@ -57,7 +57,7 @@ class ReleasedHistoryTest {
     private Path directory;
 
     private Map<String, String> settings;
-    private LogClient log;
+    private EngineLog log;
 
     @BeforeEach
     void openArchive() throws IOException {
@@ -65,7 +65,7 @@ class ReleasedHistoryTest {
         String address = "embedded:" + directory.resolve("replay/log");
         settings = Map.of(
                 "application.id", ID, "bootstrap.servers", address, "errors.dead.letter.queue.topic.name", "dead");
-        log = Logs.open(address, Map.of());
+        log = LogProviders.open(address, Map.of());
     }
 
     @AfterEach
@@ -167,7 +167,7 @@ class ReleasedHistoryTest {
         var user = new RestrictedLog().without(DeploymentTopic.nameFor(ID)::equals, AclOperation.READ);
         ApplicationReset reset = ApplicationReset.of(other).reading(Set.of("payments"), StartingPoint.earliest());
 
-        assertThatThrownBy(() -> DisturbedReset.run(reset, other, user.around(Logs.installed()), true))
+        assertThatThrownBy(() -> DisturbedReset.run(reset, other, user.around(LogProviders.installed()), true))
                 .hasMessageContaining("--accept-replayed");
     }
 

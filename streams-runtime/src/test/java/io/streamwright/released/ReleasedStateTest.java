@@ -20,11 +20,11 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TableJoined;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.embedded.Ledger;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.runtime.StreamsApp;
@@ -84,7 +84,7 @@ class ReleasedStateTest {
     private static Map<String, List<String>> outputsOfThisBuild(
             Path directory, int partitions, int storedRecords, int allRecords) throws InterruptedException {
         String address = "memory:released-reference-" + allRecords;
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             for (String topic : Iterables.concat(INPUTS, TABLE_OUTPUTS, STREAM_OUTPUTS)) {
                 log.topics().create(new TopicSpec(topic, partitions, Map.of()));
             }
@@ -110,7 +110,7 @@ class ReleasedStateTest {
         Release.unzip("state-662b8c2-" + name + ".zip", directory);
         String address = "embedded:" + directory.resolve(name);
 
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             writeInput(address, STORED_RECORDS, ALL_RECORDS);
             assertThat(unconfirmedPolicies(log)).contains("compact");
             int unconfirmed = unconfirmedPolicies(log).size();
@@ -165,7 +165,7 @@ class ReleasedStateTest {
 
     /** Returns the end offsets of the stores' changelogs and of the tables' outputs. */
     private static Map<TopicPartition, Long> endsOfTableTopics(String address) {
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             return log.topics()
                     .endOffsets(log.topics().names().stream()
                             .filter(topic -> topic.endsWith("-changelog") || TABLE_OUTPUTS.contains(topic))
@@ -244,7 +244,7 @@ class ReleasedStateTest {
     }
 
     private static void replaceChangelogs(String address, Path savepoint) {
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().names().stream()
                     .filter(topic -> topic.endsWith("-changelog"))
                     .forEach(log.topics()::delete);
@@ -252,7 +252,7 @@ class ReleasedStateTest {
 
         Savepoints.of(Map.of("application.id", "released", "bootstrap.servers", address))
                 .restore(Savepoint.open(savepoint), RestoreOptions.defaults().overwriting());
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             assertThat(log.topics().names())
                     .filteredOn(topic -> topic.endsWith("-changelog"))
                     .hasSizeGreaterThan(20)
@@ -295,7 +295,7 @@ class ReleasedStateTest {
         Release.unzip("state-662b8c2-closed.zip", directory);
         String address = "embedded:" + directory.resolve("closed");
         Map<String, Uuid> ids;
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().create(new TopicSpec("new", 1, Map.of()));
             ids = log.topics().topicIds(log.topics().names());
         }
@@ -304,7 +304,7 @@ class ReleasedStateTest {
                 .hasSizeGreaterThan(INPUTS.size())
                 .doesNotHaveDuplicates()
                 .doesNotContain(Uuid.ZERO_UUID);
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             assertThat(log.topics().topicIds(ids.keySet())).isEqualTo(ids);
         }
     }
@@ -355,7 +355,7 @@ class ReleasedStateTest {
                         assertThat(output).as(topic).isNotEmpty().isEqualTo(reference.get(topic)));
     }
 
-    private static List<String> unconfirmedPolicies(LogClient log) {
+    private static List<String> unconfirmedPolicies(EngineLog log) {
         return log.topics().names().stream()
                 .map(topic -> log.topics().unconfirmedConfig(topic).get("cleanup.policy"))
                 .filter(Objects::nonNull)

@@ -23,12 +23,12 @@ import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -107,8 +107,8 @@ final class PrivateReplayTest {
     @BeforeEach
     void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
         directory = temporary;
-        harness =
-                new AppHarness(directory, Proxies.mapping(LogProvider.class, Logs.installed(), "open", this::watched));
+        harness = new AppHarness(
+                directory, Proxies.mapping(LogProvider.class, LogProviders.installed(), "open", this::watched));
         List.of("in", "rows", "out", "dead").forEach(topic -> harness.createTopic(topic, 1));
         settings = harness.settings(
                 "errors.skip.scope",
@@ -121,13 +121,13 @@ final class PrivateReplayTest {
                 LogAndContinueProcessingExceptionHandler.class.getName());
     }
 
-    private LogClient watched(LogClient log) {
+    private EngineLog watched(EngineLog log) {
         return Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "forBookkeeping",
-                (LogClient books) ->
-                        Proxies.mapping(LogClient.class, books, "openReader", this::runningActionAfterSearch));
+                (EngineLog books) ->
+                        Proxies.mapping(EngineLog.class, books, "openReader", this::runningActionAfterSearch));
     }
 
     private LogReader runningActionAfterSearch(LogReader reader) {
@@ -268,17 +268,15 @@ final class PrivateReplayTest {
                         settings,
                         Proxies.mapping(
                                 LogProvider.class,
-                                Logs.installed(),
+                                LogProviders.installed(),
                                 "open",
-                                (LogClient log) -> Proxies.mapping(
-                                        LogClient.class, log, "topics", PrivateReplayTest::withoutIds)));
+                                (EngineLog log) -> Proxies.mapping(
+                                        EngineLog.class, log, "topics", PrivateReplayTest::withoutIds)));
     }
 
-    private static LogTopics withoutIds(LogTopics topics) {
+    private static LogAdmin withoutIds(LogAdmin topics) {
         return Proxies.around(
-                LogTopics.class,
-                topics,
-                (method, arguments, call) -> method.equals("topicIds") ? Map.of() : call.get());
+                LogAdmin.class, topics, (method, arguments, call) -> method.equals("topicIds") ? Map.of() : call.get());
     }
 
     @Test

@@ -18,7 +18,7 @@ import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.TableJoined;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
@@ -64,7 +64,7 @@ final class ReplayAfterChangeTest {
     @BeforeEach
     void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
         directory = temporary;
-        harness = new AppHarness(directory, Logs.installed());
+        harness = new AppHarness(directory, LogProviders.installed());
         List.of("in", "out", "dead").forEach(topic -> harness.createTopic(topic, 1));
         settings = harness.settings(
                 "errors.skip.scope",

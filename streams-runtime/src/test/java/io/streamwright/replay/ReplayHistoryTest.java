@@ -11,9 +11,9 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.reset.ApplicationReset;
@@ -132,7 +132,7 @@ final class ReplayHistoryTest {
     private DeadLetterQueue queueWithoutTopicIds() {
         var user = new RestrictedLog();
         user.hasTopicIds = false;
-        return DeadLetterQueue.of(app.settings, user.around(Logs.installed()));
+        return DeadLetterQueue.of(app.settings, user.around(LogProviders.installed()));
     }
 
     @Test

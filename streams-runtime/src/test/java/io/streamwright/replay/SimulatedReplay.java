@@ -1,7 +1,7 @@
 package io.streamwright.replay;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.LogProvider;
 import java.util.Set;
 import java.util.function.Consumer;
 

@@ -7,13 +7,13 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.lock.ProcessLock;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.store.TaskStores;
@@ -72,7 +72,7 @@ final class ApplicationResetTest {
     void topicsWithMisleadingNames_areAttributedToTheirApplications() throws InterruptedException {
         String address = "memory:misleading-names";
         String input = "shop-orders-changelog";
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().create(new TopicSpec(input, 1, Map.of()));
             try (var writer = TopicWriter.open(log, input, new StringSerializer(), new StringSerializer(), "writer")) {
                 writer.write("key", "value");
@@ -100,7 +100,7 @@ final class ApplicationResetTest {
     void recordsBehindATransactionOfACrashedInstance_areDeletedToo() {
         String address = "memory:reset-after-crash";
         TopicPartition internal = new TopicPartition("crashed-words-repartition", 0);
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().create(new TopicSpec(internal.topic(), 1, Map.of()));
             try (var crashed =
                     log.openWriter(new WriterOptions("crashed-0_0", Duration.ofSeconds(1), Duration.ofSeconds(60)))) {
@@ -123,7 +123,7 @@ final class ApplicationResetTest {
     @Test
     void reset_dropsTheTimeOfKeptInputs_andKeepsAnOutputNamedLikeAChangelog() throws InterruptedException {
         Properties settings = settings("memory:reset-keeps", "keeps");
-        try (LogClient log = Logs.open("memory:reset-keeps", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:reset-keeps", Map.of())) {
             log.topics().create(new TopicSpec(INPUT, 1, Map.of()));
             log.topics().create(new TopicSpec("keeps-orders-changelog", 1, Map.of()));
             write(log, "a");
@@ -165,7 +165,7 @@ final class ApplicationResetTest {
         return app;
     }
 
-    private static List<String> output(LogClient log) {
+    private static List<String> output(EngineLog log) {
         List<String> lines = new ArrayList<>();
         try (TopicReader<String, String> reader =
                 TopicReader.open(log, OUTPUT, new StringDeserializer(), new StringDeserializer())) {
@@ -174,7 +174,7 @@ final class ApplicationResetTest {
         return lines;
     }
 
-    private static void write(LogClient log, String... values) {
+    private static void write(EngineLog log, String... values) {
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, INPUT, new StringSerializer(), new StringSerializer(), "resets-writer")) {
             for (int index = 0; index < values.length; index++) {
@@ -193,7 +193,7 @@ final class ApplicationResetTest {
         // Without a cache every update is emitted, wherever the commits fall.
         settings.put("statestore.cache.max.bytes", "0");
         other.put("statestore.cache.max.bytes", "0");
-        try (LogClient client = Logs.open(address, Map.of())) {
+        try (EngineLog client = LogProviders.open(address, Map.of())) {
             client.topics().create(new TopicSpec(INPUT, 1, Map.of()));
             client.topics().create(new TopicSpec(OUTPUT, 1, Map.of()));
             write(client, "a", "b", "a");
@@ -237,7 +237,7 @@ final class ApplicationResetTest {
         String topic = "reset-points";
         ApplicationReset reset = ApplicationReset.of(settings(address, "reset-points-app"));
         TopicPartition partition = new TopicPartition(topic, 0);
-        try (LogClient client = Logs.open(address, Map.of())) {
+        try (EngineLog client = LogProviders.open(address, Map.of())) {
             client.topics().create(new TopicSpec(topic, 1, Map.of()));
             try (TopicWriter<String, String> writer =
                     TopicWriter.open(client, topic, new StringSerializer(), new StringSerializer(), "points-writer")) {
@@ -279,7 +279,7 @@ final class ApplicationResetTest {
         ApplicationReset reset = ApplicationReset.of(settings(log.get(), "resets-again-app"));
         Path task =
                 Files.createDirectories(directory.resolve("resets-again-app").resolve("0_0"));
-        try (LogClient client = Logs.open(log.get(), Map.of())) {
+        try (EngineLog client = LogProviders.open(log.get(), Map.of())) {
             client.topics().create(new TopicSpec(topic, 1, Map.of()));
             try (TopicWriter<String, String> writer =
                     TopicWriter.open(client, topic, new StringSerializer(), new StringSerializer(), "again-writer")) {
@@ -310,7 +310,7 @@ final class ApplicationResetTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("logs")
     void topicsThatAreNotThere_areNamed(Supplier<String> log) {
-        try (LogClient client = Logs.open(log.get(), Map.of())) {
+        try (EngineLog client = LogProviders.open(log.get(), Map.of())) {
             ApplicationReset reset = ApplicationReset.of(settings(log.get(), "no-such-app"));
             assertThatThrownBy(reset.reading(Set.of("no-such-topic"), StartingPoint.earliest())::run)
                     .isInstanceOf(UnknownTopicOrPartitionException.class)

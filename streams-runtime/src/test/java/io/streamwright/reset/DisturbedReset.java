@@ -3,9 +3,9 @@ package io.streamwright.reset;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
 import java.util.Map;
 
 /** Lets a test act in the middle of a reset. */
@@ -19,15 +19,15 @@ public final class DisturbedReset {
         }
     }
 
-    public static void run(ApplicationReset reset, String applicationId, LogClient log, Runnable beforeEachDeletion) {
-        LogTopics topics = Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+    public static void run(ApplicationReset reset, String applicationId, EngineLog log, Runnable beforeEachDeletion) {
+        LogAdmin topics = Reflection.newProxy(LogAdmin.class, (proxy, method, arguments) -> {
             if (method.getName().equals("delete")) {
                 beforeEachDeletion.run();
             }
             return method.invoke(log.topics(), arguments);
         });
-        LogClient disturbed = Reflection.newProxy(
-                LogClient.class,
+        EngineLog disturbed = Reflection.newProxy(
+                EngineLog.class,
                 (proxy, method, arguments) ->
                         method.getName().equals("topics") ? topics : method.invoke(log, arguments));
         reset.run(new ApplicationLog(applicationId, disturbed));

@@ -7,8 +7,8 @@ import io.streamwright.change.correct.OutputsFixture;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
@@ -68,10 +68,10 @@ final class PartialResetTest extends OutputsFixture {
     @ValueSource(booleans = {true, false})
     void sameCodeStartsAfterTheResetOfADerivedStore_hasItsRowsAgain(boolean canDeleteTopics) {
         app.wrapTools(log -> Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "topics",
-                (LogTopics topics) -> Proxies.mapping(LogTopics.class, topics, "canDelete", any -> canDeleteTopics)));
+                (LogAdmin topics) -> Proxies.mapping(LogAdmin.class, topics, "canDelete", any -> canDeleteTopics)));
         View counts = counts("counts", "p");
         run(counts, "o1=1", "o2=1");
 

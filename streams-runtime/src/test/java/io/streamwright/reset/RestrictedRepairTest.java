@@ -23,11 +23,11 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.reset.check.ClusterCheck;
 import io.streamwright.runtime.AppHarness;
@@ -233,7 +233,7 @@ final class RestrictedRepairTest {
 
         LogProvider perTopic = new RestrictedLog()
                 .without(topic -> topic.contains("-streamwright-"))
-                .around(Logs.installed());
+                .around(LogProviders.installed());
         try (var app = new StreamsApp(topology(), settings, perTopic)) {
             assertThatThrownBy(app::start).hasMessageContaining("a reset has not finished");
         }
@@ -410,7 +410,7 @@ final class RestrictedRepairTest {
         pay(1);
         harness.createTopic("app-eu-orders-repartition", 1);
 
-        assertThat(DisturbedReset.run(reset(), settings, user.around(Logs.installed()), true)
+        assertThat(DisturbedReset.run(reset(), settings, user.around(LogProviders.installed()), true)
                         .deletedTopics())
                 .containsOnly(CHANGELOG);
         forgetTopics();
@@ -484,7 +484,7 @@ final class RestrictedRepairTest {
     }
 
     private Object contents() {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         return List.of(
                 topics.topicIds(topics.names()),
                 topics.endOffsets(new ApplicationLog("app", harness.log()).partitionsOf(topics.names())),
@@ -492,7 +492,7 @@ final class RestrictedRepairTest {
     }
 
     private Map<String, Map<String, String>> internalSettings() {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         return Maps.toMap(
                 Sets.filter(topics.names(), topic -> topic.matches("app-(?!streamwright).*")),
                 topic -> topics.ownConfig(topic).orElseThrow());
@@ -523,7 +523,7 @@ final class RestrictedRepairTest {
     }
 
     private Savepoints tool() {
-        return Savepoints.of(settings, user.around(Logs.installed()));
+        return Savepoints.of(settings, user.around(LogProviders.installed()));
     }
 
     private Savepoint save() {
@@ -535,7 +535,7 @@ final class RestrictedRepairTest {
     }
 
     private void run(ApplicationReset reset) {
-        DisturbedReset.run(reset, settings, user.around(Logs.installed()), false);
+        DisturbedReset.run(reset, settings, user.around(LogProviders.installed()), false);
     }
 
     /** Adds an amount to each key, runs the application, and returns the latest sums. */

@@ -7,8 +7,8 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.AppHarness;
 import java.nio.file.Path;
@@ -29,8 +29,8 @@ final class StaleMetadataTest {
             harness.createTopic("in", 1);
             harness.write("in", "a", "1");
             harness.runToEnd(builder.build(), "dsl.store.suppliers.class", AppHarness.IN_MEMORY);
-            LogClient stale =
-                    Proxies.mapping(LogClient.class, harness.log(), "topics", StaleMetadataTest::withoutChangelog);
+            EngineLog stale =
+                    Proxies.mapping(EngineLog.class, harness.log(), "topics", StaleMetadataTest::withoutChangelog);
             ApplicationReset reset = ApplicationReset.of(harness.settings()).readingAllInputs(StartingPoint.earliest());
 
             // It would keep the counts, and let the input be read again.
@@ -40,8 +40,8 @@ final class StaleMetadataTest {
         }
     }
 
-    private static LogTopics withoutChangelog(LogTopics topics) {
-        return Proxies.around(LogTopics.class, topics, (method, _, call) -> switch (method) {
+    private static LogAdmin withoutChangelog(LogAdmin topics) {
+        return Proxies.around(LogAdmin.class, topics, (method, _, call) -> switch (method) {
             case "areMadeByOthers" -> true;
             case "names" -> Sets.difference((Set<?>) call.get(), Set.of(CHANGELOG));
             case "partitionCounts" -> Maps.filterKeys((Map<?, ?>) call.get(), topic -> !topic.equals(CHANGELOG));

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.RocksDBConfigSetter;
@@ -81,7 +81,7 @@ final class RocksDbLibraryTest {
                 SharedCache.class.getName()));
         StreamsBuilder builder = new StreamsBuilder();
         builder.table("in", Consumed.with(Serdes.String(), Serdes.String()), Materialized.as("rows"));
-        try (LogClient log = Logs.open(address, Map.of());
+        try (EngineLog log = LogProviders.open(address, Map.of());
                 StreamsApp app = new StreamsApp(builder.build(), settings)) {
             log.topics().create(new TopicSpec("in", 1, Map.of()));
             app.start();

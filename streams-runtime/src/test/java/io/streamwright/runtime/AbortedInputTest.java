@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.Topology;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

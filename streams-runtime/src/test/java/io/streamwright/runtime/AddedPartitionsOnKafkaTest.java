@@ -13,10 +13,10 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.state.QueryableStoreTypes;
@@ -58,8 +58,8 @@ final class AddedPartitionsOnKafkaTest {
 
     @BeforeEach
     void openLog() {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(in, 1);
         harness.createTopic(out, 1);
     }

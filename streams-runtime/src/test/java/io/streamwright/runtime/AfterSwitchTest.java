@@ -15,11 +15,11 @@ import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
@@ -68,7 +68,7 @@ final class AfterSwitchTest {
     private final List<StreamsApp> started = new ArrayList<>();
     private Path directory;
     private AppHarness harness;
-    private LogTopics topics;
+    private LogAdmin topics;
 
     @BeforeEach
     void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
@@ -265,7 +265,7 @@ final class AfterSwitchTest {
         switched().close();
         Set<String> before = Set.copyOf(topics.names());
         RestrictedLog user = new RestrictedLog().without(COPIES::isCopy, AclOperation.DELETE);
-        ShadowCleanup tool = ShadowCleanup.of(settings(V2), user.around(Logs.installed()));
+        ShadowCleanup tool = ShadowCleanup.of(settings(V2), user.around(LogProviders.installed()));
 
         assertThatThrownBy(tool::run).hasMessageContaining("lacks DELETE on topic");
         assertThat(topics.names()).isEqualTo(before);
@@ -305,7 +305,7 @@ final class AfterSwitchTest {
     void settingsAreHidden_lostRecordsShowTheRetention() {
         harness.createTopic(RECORD, 1);
         harness.write(RECORD, "a", "1");
-        LogTopics hidden =
+        LogAdmin hidden =
                 RestrictedLog.withUsualAcls("app").around(harness.log()).topics();
         assertThat(ExpiringRecords.findings(hidden, "app")).isEmpty();
         assertThat(ExpiringRecords.doubt(hidden, "app")).isPresent();
@@ -346,13 +346,13 @@ final class AfterSwitchTest {
         var deletions = new AtomicInteger();
         LogProvider failing = Proxies.mapping(
                 LogProvider.class,
-                Logs.installed(),
+                LogProviders.installed(),
                 "open",
-                (LogClient log) -> Proxies.mapping(
-                        LogClient.class,
+                (EngineLog log) -> Proxies.mapping(
+                        EngineLog.class,
                         log,
                         "topics",
-                        (LogTopics plain) -> Proxies.around(LogTopics.class, plain, (method, arguments, call) -> {
+                        (LogAdmin plain) -> Proxies.around(LogAdmin.class, plain, (method, arguments, call) -> {
                             if (method.startsWith("delete") && deletions.incrementAndGet() % 2 == 0) {
                                 throw new TimeoutException("interrupted");
                             }

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.savepoint.Savepoints;
@@ -45,12 +45,12 @@ public final class AppHarness implements AutoCloseable {
 
     private final String address;
     private final LogProvider provider;
-    private final LogClient log;
+    private final EngineLog log;
     private final Path stateDirectory;
     private int writers;
 
     public AppHarness(Path stateDirectory) {
-        this(stateDirectory, Logs.installed());
+        this(stateDirectory, LogProviders.installed());
     }
 
     /** With a log of the test's choice. */
@@ -66,7 +66,7 @@ public final class AppHarness implements AutoCloseable {
         this.log = provider.open(address, Map.of());
     }
 
-    public LogClient log() {
+    public EngineLog log() {
         return log;
     }
 
@@ -180,10 +180,12 @@ public final class AppHarness implements AutoCloseable {
             }
 
             @Override
-            public LogClient open(String address, Map<String, ?> config) {
+            public EngineLog open(String address, Map<String, ?> config) {
                 return Proxies.around(
-                        LogClient.class, Logs.open(address, config), (method, arguments, call) -> switch (method) {
-                            case "topics" -> Proxies.around(LogTopics.class, (LogTopics) call.get(), checking);
+                        EngineLog.class,
+                        LogProviders.open(address, config),
+                        (method, arguments, call) -> switch (method) {
+                            case "topics" -> Proxies.around(LogAdmin.class, (LogAdmin) call.get(), checking);
                             case "openWriter" ->
                                 Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
                             default -> call.get();

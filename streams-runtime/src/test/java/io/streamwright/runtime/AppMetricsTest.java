@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -115,7 +115,8 @@ final class AppMetricsTest {
 
     @Test
     void pausedApplication_showsItsLag_andLaterItsCommits() {
-        try (AppHarness harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"));
+        try (AppHarness harness =
+                        new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("log"));
                 StreamsApp app = harness.app(counting(harness), harness.settings())) {
             app.pause();
             app.start();

@@ -1,7 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.change.replay.ReplayFeed;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.log.simulated.Timeline;
@@ -77,8 +77,8 @@ public final class BackgroundRequests implements Executor {
     }
 
     /** Returns topics whose requests are disturbed if these threads make them. */
-    LogTopics disturb(LogTopics plain) {
-        return Proxies.around(LogTopics.class, plain, (method, arguments, call) -> {
+    LogAdmin disturb(LogAdmin plain) {
+        return Proxies.around(LogAdmin.class, plain, (method, arguments, call) -> {
             if (!isInJob) {
                 return call.get();
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -25,8 +25,8 @@ class BacklogMigrationTest {
 
     @Test
     void everyOrder_isCountedOnce() throws InterruptedException {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             // Kafka Streams gets orders of a single hour each time, because it would drop those of a longer backlog.
             Orders orders = Orders.create(harness, 2);
             orders.write(0, 20);

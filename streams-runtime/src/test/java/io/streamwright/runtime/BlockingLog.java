@@ -1,10 +1,10 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.log.simulated.Timeline;
@@ -24,13 +24,13 @@ import org.apache.kafka.common.errors.TimeoutException;
  */
 record BlockingLog(Timeline timeline, Runnable travel) {
 
-    LogClient around(LogClient log) {
-        LogTopics topics = Proxies.around(LogTopics.class, log.topics(), (method, arguments, call) -> switch (method) {
+    EngineLog around(EngineLog log) {
+        LogAdmin topics = Proxies.around(LogAdmin.class, log.topics(), (method, arguments, call) -> switch (method) {
             case "areMadeByOthers" -> call.get();
             case "requestOffsets" -> request(call, response -> timingOut((Map<?, ?>) response));
             default -> request(call, UnaryOperator.identity());
         });
-        return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+        return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
             case "openReader" -> SimulatedThread.isCurrent() ? around((LogReader) call.get()) : call.get();
             case "openWriter" -> request(call, writer -> around((TransactionalWriter) writer));

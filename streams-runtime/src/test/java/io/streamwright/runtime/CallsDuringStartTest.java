@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp.State;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ final class CallsDuringStartTest {
     @Test
     void interruptedThread_startsClosesAndCleansUpAndStaysInterrupted() {
         String address = "embedded:" + directory.resolve("log");
-        try (var onDisk = new AppHarness(directory, Logs.installed(), address)) {
+        try (var onDisk = new AppHarness(directory, LogProviders.installed(), address)) {
             onDisk.createTopic("in", 1);
         }
         StreamsApp app = app("bootstrap.servers", address);
@@ -90,7 +90,7 @@ final class CallsDuringStartTest {
     void interruptWhileADirectoryIsLocked_isNamed() {
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> Logs.open("embedded:" + directory.resolve("log"), Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("embedded:" + directory.resolve("log"), Map.of()))
                 .isInstanceOf(InterruptException.class);
     }
 

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Repartitioned;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +79,7 @@ final class CaughtUpTest {
         }
     }
 
-    private static boolean hasRecord(LogClient log, TopicPartition partition) {
+    private static boolean hasRecord(EngineLog log, TopicPartition partition) {
         return log.topics().endOffsets(Set.of(partition)).get(partition) > 0;
     }
 
@@ -94,12 +94,12 @@ final class CaughtUpTest {
         }
 
         @Override
-        public LogClient open(String address, Map<String, ?> config) {
-            LogClient log = Logs.installed().open(address, config);
+        public EngineLog open(String address, Map<String, ?> config) {
+            EngineLog log = LogProviders.installed().open(address, config);
             return GroupCommitLog.withWriters(log, true, (support, options) -> openWriter(log, support, options));
         }
 
-        private GroupCommitSupport.Writer openWriter(LogClient log, GroupCommitSupport support, WriterOptions options) {
+        private GroupCommitSupport.Writer openWriter(EngineLog log, GroupCommitSupport support, WriterOptions options) {
             String id = options.transactionalId();
             if (id.equals(abandonedId.get()) && !mayReopen) {
                 throw new TimeoutException("the coordinator is not available");

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.repair.LogRepair;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.state.KeyValueStore;
@@ -87,7 +87,7 @@ final class CleanedChangelogTest extends RestoreFixture {
 
         LogRepair.repair(directory.resolve("earlier"), directory.resolve("repaired"));
 
-        harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("repaired"));
+        harness = new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("repaired"));
         writeOnes(1);
         assertThat(run(sum(), "disk")).isEqualTo(Map.of("a", "4"));
     }

@@ -7,7 +7,7 @@ import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.testing.LongRuns;
@@ -37,7 +37,7 @@ final class CompressedRowsTest extends RestoreFixture {
     void largeRowsAfterSmallOnes_areProcessedRestoredAndSaved(
             int partitions, int rows, int rowBytes, boolean hasSupplier) throws InterruptedException {
         String address = KafkaBroker.shared().address();
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.createTopic(input, partitions);
         String large = FIELD.repeat(rowBytes / FIELD.length());
         try (var producer = new KafkaProducer<>(

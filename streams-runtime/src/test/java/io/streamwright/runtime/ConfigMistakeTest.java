@@ -9,9 +9,9 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
@@ -113,7 +113,7 @@ class ConfigMistakeTest {
     @Test
     void transactionTimeoutAboveWhatTheLogAllows_namesBothValuesAndSettings_beforeARecordIsRead() {
         Map<String, String> shortTimeouts = Map.of("embedded.transaction.max.timeout.ms", "5000");
-        try (LogClient client = Logs.open("memory:short-timeouts", shortTimeouts)) {
+        try (EngineLog client = LogProviders.open("memory:short-timeouts", shortTimeouts)) {
             List.of("in", "out", "other", "other-out")
                     .forEach(topic -> client.topics().create(new TopicSpec(topic, 1, Map.of())));
             Fault read = log.at(LogCall.BEGIN).always().watch();

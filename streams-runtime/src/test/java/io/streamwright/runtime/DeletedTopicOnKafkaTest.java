@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KStream;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,8 +47,8 @@ final class DeletedTopicOnKafkaTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(kept, 2);
         harness.createTopic(retired, 2);
         harness.createTopic(out, 4);
@@ -156,7 +156,7 @@ final class DeletedTopicOnKafkaTest {
 
     @Test
     void producerThatHasCommittedOffsets_doesNotCreateTheirTopic() {
-        try (LogClient log = Logs.open(harness.address(), Map.of("metadata.max.age.ms", "50"));
+        try (EngineLog log = LogProviders.open(harness.address(), Map.of("metadata.max.age.ms", "50"));
                 GroupMembership member = log.join(id);
                 TransactionalWriter writer = log.openWriter(new WriterOptions(id, AppHarness.LONG, AppHarness.LONG))) {
             Map<TopicPartition, OffsetAndMetadata> offsets =

@@ -11,9 +11,9 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.Warnings;
@@ -46,8 +46,8 @@ final class DeletedWindowsOnKafkaTest {
 
     @BeforeEach
     void createInput(@TempDir(factory = InMemoryTempDir.class) Path directory) {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(id, 1);
     }
 
@@ -64,7 +64,7 @@ final class DeletedWindowsOnKafkaTest {
                 "compact,delete",
                 "retention.ms",
                 Long.toString(DAY.plus(HOUR).toMillis()));
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         changelogs().forEach(changelog -> topics.create(new TopicSpec(changelog.topic(), 1, settings)));
 
         countOrderOfAge(THREE_DAYS.plus(THREE_DAYS));
@@ -135,7 +135,7 @@ final class DeletedWindowsOnKafkaTest {
     }
 
     private void deleteChangelogRecords() {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         topics.deleteRecordsBefore(topics.endOffsets(changelogs()));
     }
 

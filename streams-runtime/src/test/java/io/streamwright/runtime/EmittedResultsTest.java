@@ -15,10 +15,10 @@ import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.state.WindowStore;
 import io.streamwright.task.input.CommittedTime;
 import java.nio.file.Path;
@@ -253,7 +253,7 @@ final class EmittedResultsTest {
 
     /** Commits the group's offsets again, with other metadata. */
     private void setMetadata(String metadata) {
-        LogClient log = harness.log();
+        EngineLog log = harness.log();
         Map<TopicPartition, OffsetAndMetadata> offsets = Maps.transformValues(
                 log.topics().lastCommittedOffsets("app"), offset -> new OffsetAndMetadata(offset.offset(), metadata));
         try (GroupMembership member = log.join("app");

@@ -6,7 +6,7 @@ import io.streamwright.Topology;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.errors.TransactionErrorContext;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.disk.StateDirectory;

@@ -12,13 +12,13 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -49,7 +49,7 @@ final class FailedCallsTest extends RestoreFixture {
         harness.write(input, "a", "1", "b", "2");
         run(table(false), "disk");
         LogProvider log = wrapping(
-                client -> Proxies.mapping(LogClient.class, client, "forBookkeeping", FailedCallsTest::refusingWriters));
+                client -> Proxies.mapping(EngineLog.class, client, "forBookkeeping", FailedCallsTest::refusingWriters));
 
         try (var app = new StreamsApp(table(true), settings("disk"), log)) {
             assertThatThrownBy(app::start).hasMessageContaining("the identity service is down");
@@ -61,8 +61,8 @@ final class FailedCallsTest extends RestoreFixture {
         }
     }
 
-    private static LogClient refusingWriters(LogClient client) {
-        return Proxies.around(LogClient.class, client, (method, arguments, call) -> {
+    private static EngineLog refusingWriters(EngineLog client) {
+        return Proxies.around(EngineLog.class, client, (method, arguments, call) -> {
             if (method.equals("openWriter")) {
                 throw new SaslAuthenticationException("the identity service is down");
             }
@@ -77,17 +77,17 @@ final class FailedCallsTest extends RestoreFixture {
                 .groupByKey()
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
                 .count(Materialized.as(STORE));
-        UnaryOperator<LogTopics> refusingDeletions =
-                topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+        UnaryOperator<LogAdmin> refusingDeletions =
+                topics -> Proxies.around(LogAdmin.class, topics, (method, arguments, call) -> {
                     if (method.equals("deleteRecordsBefore")) {
                         throw new SaslAuthenticationException("the identity service is down");
                     }
                     return method.equals("areMadeByOthers") ? true : call.get();
                 });
-        UnaryOperator<LogClient> refusing =
-                client -> Proxies.mapping(LogClient.class, client, "topics", refusingDeletions);
+        UnaryOperator<EngineLog> refusing =
+                client -> Proxies.mapping(EngineLog.class, client, "topics", refusingDeletions);
         LogProvider log = wrapping(
-                client -> Proxies.mapping(LogClient.class, refusing.apply(client), "forBookkeeping", refusing));
+                client -> Proxies.mapping(EngineLog.class, refusing.apply(client), "forBookkeeping", refusing));
 
         try (var app = new StreamsApp(builder.build(), settings("disk"), log)) {
             assertThatThrownBy(app::start).hasMessageContaining("the identity service is down");
@@ -117,8 +117,8 @@ final class FailedCallsTest extends RestoreFixture {
     @Test
     void everyOtherPollFails_applicationStops() {
         var polls = new AtomicInteger();
-        LogProvider log = wrapping(client -> Proxies.<LogClient, LogReader>mapping(
-                LogClient.class,
+        LogProvider log = wrapping(client -> Proxies.<EngineLog, LogReader>mapping(
+                EngineLog.class,
                 client,
                 "openReader",
                 reader -> Proxies.around(LogReader.class, reader, (method, arguments, call) -> {
@@ -145,11 +145,11 @@ final class FailedCallsTest extends RestoreFixture {
         Topology optimized = builder.build(settings("disk", "topology.optimization", "all"));
         harness.write(input, "a", "1", "b", "2");
         run(optimized, "first disk");
-        LogProvider log = wrapping(client -> Proxies.<LogClient, LogTopics>mapping(
-                LogClient.class,
+        LogProvider log = wrapping(client -> Proxies.<EngineLog, LogAdmin>mapping(
+                EngineLog.class,
                 client,
                 "topics",
-                topics -> Proxies.mapping(LogTopics.class, topics, "lastCommittedOffsets", all -> Map.of())));
+                topics -> Proxies.mapping(LogAdmin.class, topics, "lastCommittedOffsets", all -> Map.of())));
 
         try (var app = new StreamsApp(optimized, settings("disk"), log)) {
             app.start();
@@ -165,7 +165,7 @@ final class FailedCallsTest extends RestoreFixture {
         writeOnes(3);
         run(sum(), "disk");
         var isPending = new AtomicBoolean(true);
-        UnaryOperator<LogTopics> late = topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+        UnaryOperator<LogAdmin> late = topics -> Proxies.around(LogAdmin.class, topics, (method, arguments, call) -> {
             if (method.equals("committedOffsets")
                     && ((Collection<?>) arguments[1]).contains(new TopicPartition(input, 0))
                     && isPending.getAndSet(false)) {
@@ -175,7 +175,7 @@ final class FailedCallsTest extends RestoreFixture {
         });
 
         Savepoint saved = Savepoints.of(
-                        settings("disk"), wrapping(client -> Proxies.mapping(LogClient.class, client, "topics", late)))
+                        settings("disk"), wrapping(client -> Proxies.mapping(EngineLog.class, client, "topics", late)))
                 .create(directory.resolve("saved"));
 
         Savepoints.of(settings("disk")).restore(saved, RestoreOptions.defaults().overwriting());
@@ -187,8 +187,8 @@ final class FailedCallsTest extends RestoreFixture {
     void restoreHasPassedOverRecords_restartKeepsTheHole_cleanUpRestoresAllRows() throws InterruptedException {
         harness.write(input, "a", "1", "b", "2");
         run(table(false), "first disk");
-        LogProvider lossy = wrapping(client -> Proxies.<LogClient, LogReader>mapping(
-                LogClient.class,
+        LogProvider lossy = wrapping(client -> Proxies.<EngineLog, LogReader>mapping(
+                EngineLog.class,
                 client,
                 "openReader",
                 reader -> Proxies.<LogReader, List<FetchedRecords>>mapping(
@@ -214,7 +214,7 @@ final class FailedCallsTest extends RestoreFixture {
         return new FetchedRecords(fetched.partition(), kept, fetched.nextOffset());
     }
 
-    private static LogProvider wrapping(UnaryOperator<LogClient> wrapper) {
-        return Proxies.mapping(LogProvider.class, Logs.installed(), "open", wrapper);
+    private static LogProvider wrapping(UnaryOperator<EngineLog> wrapper) {
+        return Proxies.mapping(LogProvider.class, LogProviders.installed(), "open", wrapper);
     }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,8 @@ final class FailoverOnKafkaTest extends SharedTasksFixture {
 
     @Override
     AppHarness open() {
-        return new AppHarness(directory, new SuppliedClients(Logs.installed(), new FaultyClients()), broker.address());
+        return new AppHarness(
+                directory, new SuppliedClients(LogProviders.installed(), new FaultyClients()), broker.address());
     }
 
     @BeforeEach

@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import java.nio.file.Path;
 import java.util.Map;
@@ -91,17 +91,18 @@ final class FormerLeaderTest {
         }
 
         @Override
-        public LogClient open(String address, Map<String, ?> config) {
-            return Proxies.around(LogClient.class, Logs.open(address, config), (method, _, call) -> switch (method) {
-                case "topics" -> refuting((LogTopics) call.get());
-                case "openReader" -> reporting((LogReader) call.get());
-                default -> call.get();
-            });
+        public EngineLog open(String address, Map<String, ?> config) {
+            return Proxies.around(
+                    EngineLog.class, LogProviders.open(address, config), (method, _, call) -> switch (method) {
+                        case "topics" -> refuting((LogAdmin) call.get());
+                        case "openReader" -> reporting((LogReader) call.get());
+                        default -> call.get();
+                    });
         }
 
-        private static LogTopics refuting(LogTopics topics) {
+        private static LogAdmin refuting(LogAdmin topics) {
             return Proxies.around(
-                    LogTopics.class,
+                    LogAdmin.class,
                     topics,
                     (method, _, call) -> method.equals("refutesOutOfRange") ? completedFuture(true) : call.get());
         }

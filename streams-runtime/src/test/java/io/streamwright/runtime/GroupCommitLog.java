@@ -1,10 +1,10 @@
 package io.streamwright.runtime;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.WriterOptions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -19,7 +19,7 @@ public record GroupCommitLog(LogProvider logs) implements LogProvider {
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         return withWriters(logs.open(address, config), true, GroupCommitSupport::openSharedWriter);
     }
 
@@ -28,11 +28,11 @@ public record GroupCommitLog(LogProvider logs) implements LogProvider {
      *
      * @param shares whether tasks share transactions
      */
-    static LogClient withWriters(
-            LogClient log,
+    static EngineLog withWriters(
+            EngineLog log,
             boolean shares,
             BiFunction<GroupCommitSupport, WriterOptions, GroupCommitSupport.Writer> writers) {
-        return Reflection.newProxy(LogClient.class, (client, ofClient, clientArgs) -> {
+        return Reflection.newProxy(EngineLog.class, (client, ofClient, clientArgs) -> {
             if (!ofClient.getName().equals("groupCommit")) {
                 return call(log, ofClient, clientArgs);
             }

@@ -10,11 +10,11 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -191,8 +191,8 @@ final class GroupCommitOnKafkaTest {
 
     @Test
     void taskWithAProducerOfItsOwnReopensIt_withoutARebalance() {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             var words = new CountedWords(harness, "reopened-in", 1);
             var handler = new RecordingErrorHandler();
             StreamsApp app = harness.app(
@@ -256,8 +256,8 @@ final class GroupCommitOnKafkaTest {
 
     @Test
     void start_abortsTheTransactionOfADepartedInstance_butNotThatOfAnApplicationWithALongerName() {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             harness.createTopic("mall-in", 1);
             var blocked = new TopicPartition("mall-out", 0);
             harness.createTopic(blocked.topic(), 2);
@@ -295,8 +295,8 @@ final class GroupCommitOnKafkaTest {
 
     @Test
     void punctuatingTaskWhoseInputIsDeleted_doesNotHoldUpTheOthers() {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             var words = new CountedWords(harness, "surviving-in", 1);
             harness.createTopic("deleted-in", 1);
             harness.createTopic("deleted-out", 1);

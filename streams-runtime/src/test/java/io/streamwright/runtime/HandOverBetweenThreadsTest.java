@@ -7,8 +7,8 @@ import com.google.common.util.concurrent.Futures;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.io.IOException;
@@ -56,8 +56,8 @@ final class HandOverBetweenThreadsTest {
     @Test
     @Tag("broker")
     void onKafka_recordsArriveOnceAndInOrder() throws InterruptedException {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             check(harness);
         }
     }
@@ -67,8 +67,8 @@ final class HandOverBetweenThreadsTest {
     @LongRuns.Only
     void twoProcessesAreKilledInTurn_recordsArriveOnceAndInOrder() throws IOException, InterruptedException {
         Deque<JavaProcess> processes = new ArrayDeque<>();
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             createTopics(harness);
             try {
                 for (int number = 0; number < LongRuns.choose(3, 8); number++) {
@@ -94,8 +94,8 @@ final class HandOverBetweenThreadsTest {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        StreamsApp app =
-                start(new AppHarness(Path.of(arguments[0]), Logs.installed(), arguments[1]), arguments[2], true);
+        StreamsApp app = start(
+                new AppHarness(Path.of(arguments[0]), LogProviders.installed(), arguments[1]), arguments[2], true);
         await().forever().pollInterval(Duration.ofMillis(500)).until(() -> handedOver(app) >= 20 * KEYS);
         System.out.println(HAS_HANDED_OVER);
         new CountDownLatch(1).await();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.Pause;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.Warnings;
@@ -26,7 +26,8 @@ final class HungWorkerOnKafkaTest extends SharedTasksFixture {
 
     @Override
     AppHarness open() {
-        return new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        return new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +55,8 @@ class IdleAdvanceKillTest {
     }
 
     private static AppHarness open(Path directory) {
-        return new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"));
+        return new AppHarness(
+                directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"));
     }
 
     private static ManualCommitApp app(AppHarness harness) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
@@ -24,7 +24,9 @@ final class IdleOnKafkaTest {
         var builder = new StreamsBuilder();
         builder.stream(id).to(id + "-out");
         try (var harness = new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address());
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address());
                 StreamsApp app = harness.app(builder.build(), harness.settings("application.id", id))) {
             harness.createTopic(id, 2);
             harness.createTopic(id + "-out", 1);

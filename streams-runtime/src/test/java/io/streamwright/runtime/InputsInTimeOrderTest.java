@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -66,8 +66,8 @@ final class InputsInTimeOrderTest {
 
     @Test
     void streamOnKafka_doesNotRunAheadOfItsTable() throws Exception {
-        try (AppHarness harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (AppHarness harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             assertAllRowsAreFound(harness, "time-order-");
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.MissingSourceTopicException;
@@ -15,7 +14,9 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.runtime.Inspector.StoreEntry;
+import io.streamwright.runtime.inspection.Inspector;
+import io.streamwright.runtime.inspection.Inspector.StoreEntry;
+import io.streamwright.settings.ClassLoading;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;

@@ -8,7 +8,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ final class InternalTopicsOnKafkaTest {
 
     @BeforeAll
     static void runApplication(@TempDir Path directory) throws InterruptedException {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(ID + "-in", 1);
         StreamsBuilder builder = new StreamsBuilder();
         KGroupedStream<String, String> grouped =

@@ -12,8 +12,8 @@ import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,8 +50,8 @@ final class InvalidOutputOnKafkaTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.log().topics().create(new TopicSpec(id + "-in", 1, ANY_TIME));
         harness.log().topics().create(new TopicSpec(id + "-dead", 1, NO_FUTURE));
         settings = harness.settings("application.id", id, "errors.dead.letter.queue.topic.name", id + "-dead");

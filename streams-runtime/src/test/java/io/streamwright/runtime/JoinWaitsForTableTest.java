@@ -8,7 +8,7 @@ import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
@@ -47,7 +47,9 @@ final class JoinWaitsForTableTest {
         join(builder.stream(orders), table);
         try (var harness = onKafka
                 ? new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address())
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address())
                 : new AppHarness(directory)) {
             harness.createTopic(out, 1);
             write(harness, customers, "row-", TODAY_MS);

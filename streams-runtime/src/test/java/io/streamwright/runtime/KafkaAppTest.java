@@ -11,7 +11,7 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.testing.LongRuns;
@@ -53,7 +53,7 @@ final class KafkaAppTest {
         id = test.getTestMethod().orElseThrow().getName();
         in = id + "-in";
         out = id + "-out";
-        harness = new AppHarness(directory, Logs.installed(), broker.address());
+        harness = new AppHarness(directory, LogProviders.installed(), broker.address());
         harness.createTopic(in, 2);
         harness.createTopic(out, 1);
     }

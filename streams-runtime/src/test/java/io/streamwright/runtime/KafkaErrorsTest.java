@@ -14,9 +14,9 @@ import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.transaction.committer.SharedCommitters;
@@ -285,7 +285,7 @@ final class KafkaErrorsTest {
     }
 
     private void open(KafkaBroker broker) {
-        harness = new AppHarness(directory, Logs.installed(), broker.address());
+        harness = new AppHarness(directory, LogProviders.installed(), broker.address());
         harness.createTopic(id + "-in", 1);
         harness.createTopic(id + "-out", 1);
     }

@@ -11,7 +11,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +41,8 @@ final class KafkaStreamsMetricNamesTest {
 
     @Test
     void sameApplication_hasNineTenthsOfKafkaStreamsMetrics() {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             String theirId = prepare(harness);
             String ourId = prepare(harness);
             try (var streams = new KafkaStreams(onKafkaStreams(theirId), settings(harness, theirId));

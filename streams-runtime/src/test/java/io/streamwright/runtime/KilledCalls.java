@@ -3,8 +3,8 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.AsyncMapper;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,7 @@ final class KilledCalls {
     /** Takes the state directory, the log's address and the application id. */
     public static void main(String[] arguments) throws InterruptedException {
         String id = arguments[2];
-        try (var harness = new AppHarness(Path.of(arguments[0]), Logs.installed(), arguments[1]);
+        try (var harness = new AppHarness(Path.of(arguments[0]), LogProviders.installed(), arguments[1]);
                 var results = TopicReader.open(
                         harness.log(), id + "-out", new StringDeserializer(), new StringDeserializer());
                 StreamsApp app = app(harness, id, KilledCalls::call)) {

@@ -4,9 +4,9 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedKeyValueStore;
@@ -32,7 +32,7 @@ final class KilledGlobalTable {
     public static void main(String[] args) throws InterruptedException {
         Path directory = Path.of(args[0]);
         try (StreamsApp app = new StreamsApp(topology(Map.of()), settings(directory));
-                LogClient log = Logs.open(address(directory), Map.of())) {
+                EngineLog log = LogProviders.open(address(directory), Map.of())) {
             app.start();
             if (!app.awaitCaughtUp(LONG)) {
                 throw new IllegalStateException("the table is not complete");
@@ -49,7 +49,7 @@ final class KilledGlobalTable {
     }
 
     /** Writes rows, each tenth of them a deletion. */
-    static void write(LogClient log, int from, int count, String value) {
+    static void write(EngineLog log, int from, int count, String value) {
         try (TopicWriter<String, String> writer =
                 TopicWriter.open(log, "rows", new StringSerializer(), new StringSerializer(), "rows-writer")) {
             for (int row = from; row < from + count; row++) {

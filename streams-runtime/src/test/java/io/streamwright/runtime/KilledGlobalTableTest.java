@@ -2,11 +2,11 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.processor.StateRestoreListener;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class KilledGlobalTableTest {
     @Test
     void killedProcess_readsTheTailOfAGlobalTopic_andHoldsWhatTheTopicSays() throws Exception {
         // given
-        try (LogClient log = Logs.open(KilledGlobalTable.address(directory), Map.of())) {
+        try (EngineLog log = LogProviders.open(KilledGlobalTable.address(directory), Map.of())) {
             log.topics().create(new TopicSpec("rows", 3, Map.of()));
             log.topics().create(new TopicSpec("looks", 1, Map.of()));
             KilledGlobalTable.write(log, 0, ROWS, "early");
@@ -43,7 +43,7 @@ final class KilledGlobalTableTest {
         runAndKill(1);
         runAndKill(20);
         // then
-        try (LogClient log = Logs.open(KilledGlobalTable.address(directory), Map.of())) {
+        try (EngineLog log = LogProviders.open(KilledGlobalTable.address(directory), Map.of())) {
             try (TopicWriter<String, String> writer =
                     TopicWriter.open(log, "looks", new StringSerializer(), new StringSerializer(), "looker")) {
                 writer.write("k", "look", 1);
@@ -82,7 +82,7 @@ final class KilledGlobalTableTest {
     /** The table that the topic holds, with its record count. */
     private record Topic(Map<String, String> table, long records) {}
 
-    private static Topic read(LogClient log) {
+    private static Topic read(EngineLog log) {
         Map<String, String> table = new TreeMap<>();
         long[] records = {0};
         try (TopicReader<String, String> reader =

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Logs;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.kafka.SlowSends;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
@@ -167,7 +167,7 @@ final class LanesOnKafkaTest {
     }
 
     private void writeBacklog(String address, int records) {
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.createTopic(id + "-in", PARTITIONS);
         harness.createTopic(id + "-out", 4);
         write(0, records);

@@ -9,8 +9,8 @@ import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,8 +55,8 @@ class LargeEmissionOnKafkaTest {
 
     private void assertEmittedOnce(String id, int keys, UnaryOperator<KStream<String, String>> operator)
             throws InterruptedException {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             harness.createTopic(id + "-in", 1);
             harness.createTopic(id + "-out", 1);
             long nowMs = System.currentTimeMillis();

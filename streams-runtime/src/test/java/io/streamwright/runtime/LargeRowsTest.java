@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
@@ -59,12 +59,12 @@ final class LargeRowsTest {
     void restart_keepsNoValueOnWhichItHasTriedTheSerdes() {
         run(10);
         app.stop(false);
-        UnaryOperator<LogClient> watched = log -> Proxies.mapping(
-                LogClient.class,
+        UnaryOperator<EngineLog> watched = log -> Proxies.mapping(
+                EngineLog.class,
                 log,
                 "openReader",
                 (LogReader reader) -> Proxies.mapping(LogReader.class, reader, "poll", this::withWatchedValues));
-        app.wrapInstances(log -> Proxies.mapping(LogClient.class, log, "forBookkeeping", watched));
+        app.wrapInstances(log -> Proxies.mapping(EngineLog.class, log, "forBookkeeping", watched));
 
         app.deploy(topology());
         app.runUntilQuiet(1_000);

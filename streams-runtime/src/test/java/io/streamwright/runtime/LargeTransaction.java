@@ -11,8 +11,8 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.TaskMigratedException;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
@@ -88,7 +88,7 @@ final class LargeTransaction {
 
     /** Takes the log's address, the state directory, the application's id, the work, the rows, the fault and further settings. */
     public static void main(String[] arguments) {
-        try (var harness = new AppHarness(Path.of(arguments[1]), Logs.installed(), arguments[0])) {
+        try (var harness = new AppHarness(Path.of(arguments[1]), LogProviders.installed(), arguments[0])) {
             new LargeTransaction(
                             Work.valueOf(arguments[3]),
                             Integer.parseInt(arguments[4]),

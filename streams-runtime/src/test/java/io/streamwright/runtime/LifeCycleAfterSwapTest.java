@@ -17,7 +17,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.StateQueryRequest;
@@ -276,7 +276,9 @@ final class LifeCycleAfterSwapTest {
         String id = "deleted-input";
         builder.stream(id).foreach((key, value) -> {});
         try (var harness = new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address());
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address());
                 StreamsApp app = harness.app(
                         builder.build(), harness.settings("application.id", id, "metadata.max.age.ms", "200"))) {
             harness.createTopic(id, 1);
@@ -345,7 +347,9 @@ final class LifeCycleAfterSwapTest {
         String id = "last-thread";
         builder.stream(id).foreach((key, value) -> {});
         try (var harness = new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address());
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address());
                 StreamsApp first = member(harness, id, directory.resolve("first"));
                 StreamsApp second = member(harness, id, directory.resolve("second"))) {
             harness.createTopic(id, 2);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class LostBootstrapTest {
                     .toStream()
                     .to(id + "-out");
             Topology topology = builder.build();
-            try (var harness = new AppHarness(directory.resolve("first"), Logs.installed(), arguments[0])) {
+            try (var harness = new AppHarness(directory.resolve("first"), LogProviders.installed(), arguments[0])) {
                 harness.createTopic(id, 1);
                 harness.createTopic(id + "-out", 1);
                 Properties byName = harness.settings("application.id", id, "transaction.scope", "task");

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.task.Task;
@@ -32,13 +32,13 @@ final class ManualCommitApp implements AutoCloseable {
     private final SteppedApp app;
 
     /** Starts the application, without running the worker. */
-    ManualCommitApp(Topology topology, Properties settings, LogClient log) {
+    ManualCommitApp(Topology topology, Properties settings, EngineLog log) {
         this(topology, settings, log, 0);
     }
 
     /** Starts the application with watermarks that wait {@code idleMs} for idle tasks. */
-    ManualCommitApp(Topology topology, Properties settings, LogClient log, long idleMs) {
-        LogClient delaying = GroupCommitLog.withWriters(
+    ManualCommitApp(Topology topology, Properties settings, EngineLog log, long idleMs) {
+        EngineLog delaying = GroupCommitLog.withWriters(
                 log, false, (support, options) -> delayCommits(support.openSharedWriter(options)));
         app = new SteppedApp(
                 topology,

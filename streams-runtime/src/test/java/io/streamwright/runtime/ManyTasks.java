@@ -10,11 +10,11 @@ import io.streamwright.Topology;
 import io.streamwright.errors.DefaultProductionExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -65,7 +65,7 @@ final class ManyTasks implements AutoCloseable {
     private int rounds;
 
     ManyTasks(Path directory, String address) {
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.createTopic(input, TASKS);
         harness.createTopic(output, 4);
         writer = harness.log().openWriter(new WriterOptions(input, LIMIT.dividedBy(2), LIMIT));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -41,7 +41,8 @@ final class ManyTimersTest {
         builder.addStateStore(STORE.builder());
         builder.<String, String>stream("in").process(() -> new Setter(fired), STORE.name());
         Topology topology = builder.build();
-        try (var harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"))) {
+        try (var harness =
+                new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             harness.createTopic("in", 1);
             harness.write(
                     "in",

@@ -8,7 +8,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.TaskMetadata;
 import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,8 +33,8 @@ final class MatchingTopicsOnKafkaTest {
 
     @BeforeEach
     void openLog() {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic("matching-1", 2);
         harness.createTopic(ID + "-out", 1);
     }

@@ -18,7 +18,7 @@ import io.streamwright.errors.StreamsNotStartedException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.StreamsApp.State;
@@ -54,7 +54,7 @@ final class MetadataTest {
     @TempDir
     Path directory;
 
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
     private AppHarness harness;
 
     @BeforeEach

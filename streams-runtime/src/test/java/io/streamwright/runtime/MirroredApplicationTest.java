@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
@@ -44,7 +44,7 @@ final class MirroredApplicationTest {
     }
 
     private static AppHarness open(Path directory) {
-        return new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"));
+        return new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("log"));
     }
 
     @AfterEach

@@ -25,14 +25,14 @@ import io.streamwright.harness.broker.GuideAcls;
 import io.streamwright.harness.broker.TopicPolicy;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.kafka.SecuredBroker;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
@@ -161,7 +161,9 @@ final class MissingAclsTest {
         acls.add(right(TOPIC, "counts", LITERAL, READ));
         broker.allowOnly(Sets.difference(Set.copyOf(acls), Set.of(right(TOPIC, "counts", LITERAL, WRITE))));
         try (var harness = new AppHarness(
-                directory.resolve("switch"), Logs.installed(), broker.broker().address())) {
+                directory.resolve("switch"),
+                LogProviders.installed(),
+                broker.broker().address())) {
             Stream.of("words", "counts").forEach(topic -> harness.createTopic(topic, 1));
             Properties ofOriginal = harness.settings("application.id", "word-count");
             ofOriginal.putAll(broker.plainClientSettings(second));
@@ -241,9 +243,9 @@ final class MissingAclsTest {
                 .forEach(acls::add);
         broker.allowOnly(acls);
 
-        try (LogClient memory = Logs.open("memory:" + prefix, Map.of());
-                LogClient administrator = Logs.open(broker.broker().address(), Map.of());
-                LogClient user = Logs.open(broker.address(), broker.clientSettings())) {
+        try (EngineLog memory = LogProviders.open("memory:" + prefix, Map.of());
+                EngineLog administrator = LogProviders.open(broker.broker().address(), Map.of());
+                EngineLog user = LogProviders.open(broker.address(), broker.clientSettings())) {
             assertThat(Maps.difference(
                                     answers(memory, model.around(memory), prefix), answers(administrator, user, prefix))
                             .entriesDiffering())
@@ -252,7 +254,7 @@ final class MissingAclsTest {
     }
 
     /** Returns the result or the kind of failure of each request. */
-    private static Map<String, Object> answers(LogClient administrator, LogClient user, String prefix) {
+    private static Map<String, Object> answers(EngineLog administrator, EngineLog user, String prefix) {
         String topic = prefix + "old";
         String absent = prefix + "new";
         String group = prefix + "group";
@@ -264,7 +266,7 @@ final class MissingAclsTest {
             writer.addOffsets(Map.of(partition, new OffsetAndMetadata(0)), member);
             writer.commit().join();
         }
-        LogTopics topics = user.topics();
+        LogAdmin topics = user.topics();
         Map<String, Callable<?>> requests = new LinkedHashMap<>();
         BiConsumer<String, Runnable> action =
                 (name, request) -> requests.put(name, Executors.callable(request, "done"));
@@ -321,8 +323,8 @@ final class MissingAclsTest {
         }
 
         void play() {
-            try (var opened =
-                    new AppHarness(home, Logs.installed(), broker.broker().address())) {
+            try (var opened = new AppHarness(
+                    home, LogProviders.installed(), broker.broker().address())) {
                 harness = opened;
                 Stream.of("in-", "out-", "dead-").forEach(kind -> harness.createTopic(kind + id, 1));
                 write("100"); // become dead letters
@@ -419,7 +421,7 @@ final class MissingAclsTest {
 
         /** Leaves out the fixed scratch topic if it may not be deleted, since only its creation can show that. */
         private Map<String, Object> contents() {
-            LogTopics topics = harness.log().topics();
+            LogAdmin topics = harness.log().topics();
             Set<String> names = new HashSet<>(Sets.filter(topics.names(), topic -> topic.contains(id)));
             missing.filter(right(TOPIC, id + "-streamwright-trial", LITERAL, DELETE)::equals)
                     .ifPresent(acl -> names.remove(acl.pattern().name()));

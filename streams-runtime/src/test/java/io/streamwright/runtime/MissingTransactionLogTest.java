@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class MissingTransactionLogTest {
         var builder = new StreamsBuilder();
         builder.stream("in").foreach((key, value) -> {});
         try (var broker = KafkaBroker.start(Map.of("transaction.state.log.replication.factor", "3"));
-                var harness = new AppHarness(directory, Logs.installed(), broker.address())) {
+                var harness = new AppHarness(directory, LogProviders.installed(), broker.address())) {
             harness.createTopic("in", 1);
 
             List<String> warnings = Warnings.of(committer, () -> {

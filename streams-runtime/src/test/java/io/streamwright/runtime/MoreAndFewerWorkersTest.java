@@ -16,9 +16,9 @@ import io.streamwright.errors.StreamsRebalancingException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.query.FailureReason;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.QueryResult;
@@ -64,7 +64,7 @@ final class MoreAndFewerWorkersTest {
     @TempDir
     Path directory;
 
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private AppHarness harness;
 
@@ -283,7 +283,7 @@ final class MoreAndFewerWorkersTest {
         Topology topology = counting(false);
         for (int round = 0; round < 60; round++) {
             String place = "memory:leaving-" + round;
-            try (LogClient log = Logs.open(place, Map.of())) {
+            try (EngineLog log = LogProviders.open(place, Map.of())) {
                 log.topics().create(new TopicSpec("in", 3, Map.of()));
                 Properties settings = harness.settings();
                 settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, place);

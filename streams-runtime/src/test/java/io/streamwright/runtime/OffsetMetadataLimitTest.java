@@ -15,7 +15,7 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindowedKStream;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.testing.LongRuns;
@@ -112,7 +112,7 @@ class OffsetMetadataLimitTest {
     @LongRuns.Only
     void brokerLimitIsTooSmall_failureNamesTheSetting() {
         try (KafkaBroker broker = KafkaBroker.start(Map.of("offset.metadata.max.bytes", "16"));
-                var harness = new AppHarness(directory, Logs.installed(), broker.address())) {
+                var harness = new AppHarness(directory, LogProviders.installed(), broker.address())) {
             Orders orders = Orders.create(harness, 2);
             orders.write(0, 10);
 

@@ -11,8 +11,8 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.LongRuns;
 import java.lang.reflect.Proxy;
@@ -129,7 +129,7 @@ final class OpeningOnKafkaTest extends RestoreFixture {
     }
 
     private void connect(String address, int partitions) {
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.createTopic(input, partitions);
         harness.createTopic(output, 1);
     }

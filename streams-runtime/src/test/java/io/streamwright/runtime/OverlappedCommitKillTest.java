@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -74,7 +74,8 @@ class OverlappedCommitKillTest {
     }
 
     private static AppHarness open(Path directory) {
-        return new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"));
+        return new AppHarness(
+                directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"));
     }
 
     private static Topology counts() {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.EmbeddedLogSettings;
@@ -182,7 +182,7 @@ final class OwnershipTest {
         var builder = new StreamsBuilder();
         builder.<String, String>stream("in").foreach(this::process);
         builder.<String, String>stream("other").foreach(this::process);
-        LogClient log = faults.wrap(embedded.client());
+        EngineLog log = faults.wrap(embedded.client());
         app = new SteppedApp(
                 builder.build(),
                 new StreamsConfig(harness.settings(settings)),
@@ -242,7 +242,7 @@ final class OwnershipTest {
         }
     }
 
-    private LogClient inGroup(LogClient log) {
+    private EngineLog inGroup(EngineLog log) {
         Executor calls = call -> {
             if (holdsCalls) {
                 heldCalls.add(call);
@@ -250,7 +250,7 @@ final class OwnershipTest {
                 call.run();
             }
         };
-        return Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> {
+        return Reflection.newProxy(EngineLog.class, (proxy, method, arguments) -> {
             Object result = method.getName().equals("blockingCalls") ? calls : invoke(log, method, arguments);
             return result instanceof GroupMembership membership ? directed(membership) : result;
         });
@@ -280,7 +280,7 @@ final class OwnershipTest {
         }
 
         @Override
-        public LogClient open(String address, Map<String, ?> config) {
+        public EngineLog open(String address, Map<String, ?> config) {
             return embedded.client();
         }
     }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class PartitionOwnersOnKafkaTest {
     @Test
     void twoInstances_ownThePartitionsOfTheirTasks_underDifferentClientIds() {
         String address = KafkaBroker.shared().address();
-        try (var harness = new AppHarness(directory, Logs.installed(), address);
+        try (var harness = new AppHarness(directory, LogProviders.installed(), address);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
             harness.createTopic(ID + "-in", 2);
             harness.createTopic(ID + "-out", 1);

@@ -12,7 +12,7 @@ import io.streamwright.control.Partitioning;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

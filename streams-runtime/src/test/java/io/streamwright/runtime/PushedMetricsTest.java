@@ -8,7 +8,7 @@ import io.streamwright.ClientInstanceIds;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.harness.broker.MetricsReceiver;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class PushedMetricsTest {
     @Test
     void clientsOfAnApplication_haveIds() throws InterruptedException {
         try (KafkaBroker broker = KafkaBroker.start(Map.of("metric.reporters", MetricsReceiver.class.getName()));
-                AppHarness harness = new AppHarness(directory, Logs.installed(), broker.address())) {
+                AppHarness harness = new AppHarness(directory, LogProviders.installed(), broker.address())) {
             harness.createTopic("in", 2);
             harness.createTopic("out", 1);
             StreamsBuilder builder = new StreamsBuilder();

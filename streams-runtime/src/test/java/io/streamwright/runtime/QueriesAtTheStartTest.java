@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.query.FailureReason;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.Position;
@@ -27,7 +27,7 @@ final class QueriesAtTheStartTest {
     private static final StateQueryRequest<Long> REQUEST =
             StateQueryRequest.inStore("counts").withQuery(KeyQuery.<String, Long>withKey("apple"));
 
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
 
     @Test
     void taskIsOpening_itsPartitionIsNotPresent(@TempDir Path directory) throws Exception {

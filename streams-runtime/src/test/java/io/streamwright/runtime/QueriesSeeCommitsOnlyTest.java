@@ -6,7 +6,7 @@ import io.streamwright.StoreQueryParameters;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsRebalancingException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.query.KeyQuery;
@@ -57,7 +57,7 @@ final class QueriesSeeCommitsOnlyTest {
     private static final int RECORDS = 60;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
 
     @TempDir
     Path directory;

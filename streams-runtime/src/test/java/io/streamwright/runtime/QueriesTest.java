@@ -20,7 +20,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.QueryableStoreType;
 import io.streamwright.state.QueryableStoreTypes;
@@ -62,7 +62,7 @@ final class QueriesTest {
     @TempDir
     Path directory;
 
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
     private AppHarness harness;
 
     @BeforeEach

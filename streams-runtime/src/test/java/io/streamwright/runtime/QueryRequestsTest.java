@@ -12,7 +12,7 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.query.FailureReason;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.Position;
@@ -59,7 +59,7 @@ final class QueryRequestsTest {
     @TempDir
     Path directory;
 
-    private final FaultyLog faults = FaultyLog.over(Logs.installed());
+    private final FaultyLog faults = FaultyLog.over(LogProviders.installed());
     private AppHarness harness;
 
     @BeforeEach

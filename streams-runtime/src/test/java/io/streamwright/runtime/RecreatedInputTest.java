@@ -7,11 +7,11 @@ import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.repair.LogRepair;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.reset.ApplicationReset;
@@ -192,7 +192,7 @@ final class RecreatedInputTest extends RestoreFixture {
         closeLog();
 
         LogRepair.repair(directory.resolve("log"), directory.resolve("repaired"));
-        harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("repaired"));
+        harness = new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("repaired"));
         writeOnes(1);
 
         assertThat(run(sum(), "disk")).isEqualTo(Map.of("a", "11"));
@@ -260,7 +260,7 @@ final class RecreatedInputTest extends RestoreFixture {
     }
 
     private void commit(OffsetAndMetadata offset) {
-        try (LogClient log = Logs.open(harness.address(), Map.of());
+        try (EngineLog log = LogProviders.open(harness.address(), Map.of());
                 GroupMembership member = log.join(id);
                 TransactionalWriter writer = log.openWriter(new WriterOptions(id, AppHarness.LONG, AppHarness.LONG))) {
             writer.begin();

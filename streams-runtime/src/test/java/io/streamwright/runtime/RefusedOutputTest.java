@@ -13,8 +13,8 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
@@ -269,7 +269,7 @@ final class RefusedOutputTest {
     private record Asked(ProducerRecord<byte[], byte[]> record, Exception error) {}
 
     private interface FirstTime {
-        void run(LogClient log);
+        void run(EngineLog log);
     }
 
     /** Drops a rejected record, or retries after removing the cause. */

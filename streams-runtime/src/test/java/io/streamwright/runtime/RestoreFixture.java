@@ -10,9 +10,9 @@ import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ public abstract class RestoreFixture {
     /** Replaces the log, and creates the input topic. */
     protected void connect(String address) {
         closeLog();
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.createTopic(input, 1);
     }
 
@@ -88,7 +88,7 @@ public abstract class RestoreFixture {
 
     /** Appends until the writer has sent a batch. */
     protected void leaveTransactionOpen(TransactionalWriter writer, TopicPartition partition) {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         Map<TopicPartition, Long> before = topics.stableOffsets(Set.of(partition));
         writer.begin();
         await().pollInSameThread()

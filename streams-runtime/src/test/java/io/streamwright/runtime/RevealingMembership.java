@@ -1,10 +1,10 @@
 package io.streamwright.runtime;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -16,9 +16,9 @@ record RevealingMembership(Consumer<GroupMembership> receiver) implements LogPro
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
-        LogClient log = Logs.open(address, config);
-        return Reflection.newProxy(LogClient.class, (proxy, method, args) -> {
+    public EngineLog open(String address, Map<String, ?> config) {
+        EngineLog log = LogProviders.open(address, config);
+        return Reflection.newProxy(EngineLog.class, (proxy, method, args) -> {
             Object result = GroupCommitLog.call(log, method, args);
             if (result instanceof GroupMembership joined) {
                 receiver.accept(joined);

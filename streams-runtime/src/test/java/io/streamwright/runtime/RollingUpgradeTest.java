@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import java.io.File;
 import java.io.IOException;
@@ -62,8 +62,8 @@ class RollingUpgradeTest {
     @ValueSource(ints = {0, 1})
     @Timeout(600)
     void upgradeDuringABacklog_emitsEveryWindowOnceAndComplete(int killed) throws Exception {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(input, PARTITIONS);
         SlowWindowCounts.OUTPUTS.forEach(output -> harness.createTopic(id + output, 1));
         List<String> expected = writeBacklog();

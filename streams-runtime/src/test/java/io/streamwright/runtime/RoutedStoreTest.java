@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetadata;
@@ -24,12 +23,14 @@ import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.query.RoutedStore;
+import io.streamwright.runtime.inspection.Inspector;
+import io.streamwright.settings.ClassLoading;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.Stores;
 import io.streamwright.state.ValueAndTimestamp;
@@ -76,7 +77,7 @@ final class RoutedStoreTest {
     private final String input = id + "-in";
     private final List<StreamsApp> apps = new ArrayList<>();
     private String address = "memory:" + id;
-    private LogClient log;
+    private EngineLog log;
 
     @TempDir
     Path directory;
@@ -90,7 +91,7 @@ final class RoutedStoreTest {
     }
 
     private void writeInput(int partitions) {
-        log = Logs.open(address, Map.of());
+        log = LogProviders.open(address, Map.of());
         for (String topic : List.of(input, id + "-global")) {
             log.topics().create(new TopicSpec(topic, partitions, Map.of()));
             try (var writer = TopicWriter.open(log, topic, new StringSerializer(), new StringSerializer(), id)) {

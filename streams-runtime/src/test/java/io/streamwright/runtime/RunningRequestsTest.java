@@ -9,9 +9,9 @@ import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.command.RunningInstances;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupCommitSupport.Writer;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupCommitSupport.Writer;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ final class RunningRequestsTest {
                         "next", passing(), Map.of("shadow.of", "app", "transaction.scope", scope))) {
             Set<Writer> used = new HashSet<>();
             shadow.wrapInstances(log -> Proxies.mapping(
-                    LogClient.class,
+                    EngineLog.class,
                     log,
                     "groupCommit",
                     (Optional<GroupCommitSupport> support) -> support.map(plain -> tracking(plain, used))));

@@ -24,11 +24,11 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.kafka.DocumentedAcls;
 import io.streamwright.log.kafka.LimitedService;
 import io.streamwright.log.kafka.SecuredBroker;
@@ -120,7 +120,8 @@ final class SecuredKafkaTest {
     @BeforeEach
     void createTopics() {
         broker.clear();
-        harness = new AppHarness(directory, Logs.installed(), broker.broker().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), broker.broker().address());
         harness.createTopic(IN, 1);
         harness.createTopic(OUT, 1);
     }
@@ -360,7 +361,7 @@ final class SecuredKafkaTest {
         Map<String, String> settings = new HashMap<>(broker.clientSettings());
         Path copy = Files.copy(Path.of(settings.get("ssl.truststore.location")), directory.resolve("trust.p12"));
         settings.put("ssl.truststore.location", copy.toString());
-        try (LogClient log = Logs.open(broker.address(), settings)) {
+        try (EngineLog log = LogProviders.open(broker.address(), settings)) {
             Files.delete(copy);
 
             try (var reader = TopicReader.open(log, IN, new StringDeserializer(), new StringDeserializer())) {
@@ -465,7 +466,7 @@ final class SecuredKafkaTest {
 
     /** Waits until the application has committed all records of its inputs. Only markers may follow them. */
     private void awaitCommitted() {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         await().atMost(AppHarness.LONG).untilAsserted(() -> {
             Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(ID);
             assertThat(committed).isNotEmpty();

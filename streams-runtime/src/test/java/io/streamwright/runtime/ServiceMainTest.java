@@ -7,10 +7,10 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class ServiceMainTest {
 
     /** Reads the topic named by the first argument, fails on the value {@code fail}, and exits in the place named last. */
     public static void main(String[] args) {
-        LogClient log = Logs.open("memory:service", Map.of());
+        EngineLog log = LogProviders.open("memory:service", Map.of());
         log.topics().create(new TopicSpec("in", 1, Map.of()));
         try (var in = TopicWriter.open(log, "in", new StringSerializer(), new StringSerializer(), "test")) {
             in.write("k", args[1]);

@@ -19,10 +19,10 @@ import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerdes;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.testing.KafkaNames;
@@ -200,9 +200,9 @@ final class SettingEffectsTest {
                 : call.get();
         return Proxies.around(
                 LogProvider.class,
-                Logs.installed(),
+                LogProviders.installed(),
                 (method, arguments, call) -> method.equals("open")
-                        ? Proxies.around(LogClient.class, (LogClient) call.get(), ofClient)
+                        ? Proxies.around(EngineLog.class, (EngineLog) call.get(), ofClient)
                         : call.get());
     }
 

@@ -1,20 +1,20 @@
 package io.streamwright.runtime;
 
 import com.google.common.util.concurrent.Futures;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.PartialClient;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.MemberExpelledException;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,12 +47,12 @@ final class SharedGroup implements LogProvider, AutoCloseable {
 
     @Override
     public boolean accepts(String address) {
-        return Logs.installed().accepts(address);
+        return LogProviders.installed().accepts(address);
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
-        return new Client(Logs.open(address, config));
+    public EngineLog open(String address, Map<String, ?> config) {
+        return new Client(LogProviders.open(address, config));
     }
 
     /** Returns what participants have thrown. */
@@ -138,14 +138,14 @@ final class SharedGroup implements LogProvider, AutoCloseable {
     }
 
     private final class Client implements PartialClient {
-        private final LogClient log;
+        private final EngineLog log;
 
-        Client(LogClient log) {
+        Client(EngineLog log) {
             this.log = log;
         }
 
         @Override
-        public LogTopics topics() {
+        public LogAdmin topics() {
             return log.topics();
         }
 

@@ -10,7 +10,7 @@ import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
 
     @Override
     AppHarness open() {
-        return new AppHarness(directory, Logs.installed(), broker.address());
+        return new AppHarness(directory, LogProviders.installed(), broker.address());
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.testing.Fault;
@@ -76,7 +76,7 @@ final class SharedTasksTest extends SharedGroupFixture {
         awaitShare(second, 2 * PARTITIONS);
         write();
         awaitCaughtUp(second);
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         String sinkTopic = Iterables.getOnlyElement(Sets.filter(topics.names(), name -> name.startsWith(id + "-db")));
         topics.deleteRecordsBefore(topics.endOffsets(List.of(new TopicPartition(sinkTopic, 0))));
         frozen.release();

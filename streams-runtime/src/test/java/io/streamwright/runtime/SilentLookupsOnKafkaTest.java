@@ -10,8 +10,8 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.state.Stores;
 import java.util.HashMap;
 import java.util.List;
@@ -45,8 +45,8 @@ final class SilentLookupsOnKafkaTest extends RestoreFixture {
 
     @BeforeEach
     void createTopics() {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(input, 2);
         harness.createTopic(output, 1);
     }

@@ -15,16 +15,16 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.log.simulated.SimulatedClient;
@@ -78,7 +78,7 @@ public final class SimulatedApp implements AutoCloseable {
     private final Turns turns;
 
     private Side side;
-    private UnaryOperator<LogClient> ofTools = UnaryOperator.identity();
+    private UnaryOperator<EngineLog> ofTools = UnaryOperator.identity();
 
     /** Creates an empty cluster and one instance that is not started. The seed decides the order of turns and messages. */
     public SimulatedApp(Topology topology, Properties settings, Path directory, long seed) {
@@ -283,7 +283,7 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     /** Puts a wrapper between the cluster and the next processes of the present instances. */
-    public void wrapInstances(UnaryOperator<LogClient> wrapper) {
+    public void wrapInstances(UnaryOperator<EngineLog> wrapper) {
         side.instances.forEach(instance -> instance.wrapClients(wrapper));
     }
 
@@ -305,7 +305,7 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     /** Puts a wrapper between the cluster and the tools. */
-    public void wrapTools(UnaryOperator<LogClient> wrapper) {
+    public void wrapTools(UnaryOperator<EngineLog> wrapper) {
         ofTools = wrapper;
     }
 
@@ -340,7 +340,7 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     /** Returns the log of a tool, with a wrapper directly around its connection. */
-    public LogProvider logOfTools(UnaryOperator<LogClient> connection) {
+    public LogProvider logOfTools(UnaryOperator<EngineLog> connection) {
         return new LogProvider() {
             @Override
             public boolean accepts(String address) {
@@ -348,13 +348,13 @@ public final class SimulatedApp implements AutoCloseable {
             }
 
             @Override
-            public LogClient open(String address, Map<String, ?> config) {
-                LogClient log = Proxies.mapping(
-                        LogClient.class,
+            public EngineLog open(String address, Map<String, ?> config) {
+                EngineLog log = Proxies.mapping(
+                        EngineLog.class,
                         ofTools.apply(connection.apply(cluster.connect("tool"))),
                         "openWriter",
                         SimulatedApp.this::withBlockingCommit);
-                return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+                return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
                     case "join" -> joinAlone(log);
                     case "openReader" -> withBlockingPoll((LogReader) call.get());
                     default -> call.get();
@@ -363,7 +363,7 @@ public final class SimulatedApp implements AutoCloseable {
         };
     }
 
-    private GroupMembership joinAlone(LogClient log) {
+    private GroupMembership joinAlone(EngineLog log) {
         GroupMembership membership = log.join(
                 MemberOptions.of(id()),
                 Reflection.newProxy(GroupParticipant.class, (proxy, method, arguments) -> switch (method.getName()) {
@@ -407,7 +407,7 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     private void lookUpTasks() {
-        try (LogClient log = cluster.connect(COPIES)) {
+        try (EngineLog log = cluster.connect(COPIES)) {
             TaskLayout layout = LayoutResolver.resolve(
                     blueprint(), id(), new TopicSetup(log, false, 1), InternalTopicSettings.of(side.program.config()));
             TaskDefinitions definitions = side.program.definitions(side.directory.resolve(COPIES), log);
@@ -482,7 +482,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Opens empty stores for a task, which the caller must close. */
     public StandbyTask openCopy(TaskSpec task) {
-        try (LogClient log = cluster.connect("copies")) {
+        try (EngineLog log = cluster.connect("copies")) {
             return side.program
                     .definitions(side.directory.resolve(COPIES), log)
                     .openStandby(task, TaskDefinition.GlobalStores.NONE);

@@ -1,8 +1,8 @@
 package io.streamwright.runtime;
 
 import io.streamwright.change.fill.Fills;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
@@ -40,9 +40,9 @@ public final class SimulatedInstance {
     private final BackgroundRequests background;
     private final Queue<Runnable> blockingCalls = new ArrayDeque<>();
 
-    private Function<LogClient, LogClient> wrapper = Function.identity();
+    private Function<EngineLog, EngineLog> wrapper = Function.identity();
     private ErrorListener errors = ErrorListener.NONE;
-    private UnaryOperator<LogClient> ofRequests = SimulatedInstance::withFrequentLookups;
+    private UnaryOperator<EngineLog> ofRequests = SimulatedInstance::withFrequentLookups;
     private Predicate<RuntimeException> isExpected = any -> false;
     private int disksLost;
     private long startedMs;
@@ -72,7 +72,7 @@ public final class SimulatedInstance {
     }
 
     /** Puts a wrapper between the cluster and the processes that start from now on. */
-    public void wrapClients(UnaryOperator<LogClient> newWrapper) {
+    public void wrapClients(UnaryOperator<EngineLog> newWrapper) {
         wrapper = wrapper.andThen(newWrapper);
     }
 
@@ -87,9 +87,9 @@ public final class SimulatedInstance {
     }
 
     /** Returns a log for which {@link io.streamwright.control.Requests#lookupIntervalMs} is that of the embedded one. */
-    public static LogClient withFrequentLookups(LogClient log) {
-        LogTopics topics = Proxies.mapping(LogTopics.class, log.topics(), "areMadeByOthers", any -> false);
-        return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
+    public static EngineLog withFrequentLookups(EngineLog log) {
+        LogAdmin topics = Proxies.mapping(LogAdmin.class, log.topics(), "areMadeByOthers", any -> false);
+        return Proxies.mapping(EngineLog.class, log, "topics", any -> topics);
     }
 
     // ---- life cycle
@@ -138,13 +138,13 @@ public final class SimulatedInstance {
         throw new Violation(NEVER_STOPS, failure.toString(), failure);
     }
 
-    private LogClient connect() {
+    private EngineLog connect() {
         int oneSlowMessageIn = List.of(15, 60, 1_000).get(latencies.nextInt(3));
-        LogClient blocking = new BlockingLog(cluster.timeline(), () -> travel(oneSlowMessageIn)).around(client);
-        LogClient bookkeeping =
-                Proxies.mapping(LogClient.class, ofRequests.apply(blocking), "blockingCalls", any -> background);
-        LogTopics topics = background.disturb(blocking.topics());
-        return wrapper.apply(Proxies.around(LogClient.class, blocking, (method, arguments, call) -> switch (method) {
+        EngineLog blocking = new BlockingLog(cluster.timeline(), () -> travel(oneSlowMessageIn)).around(client);
+        EngineLog bookkeeping =
+                Proxies.mapping(EngineLog.class, ofRequests.apply(blocking), "blockingCalls", any -> background);
+        LogAdmin topics = background.disturb(blocking.topics());
+        return wrapper.apply(Proxies.around(EngineLog.class, blocking, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
             case "forBookkeeping" -> bookkeeping;
             default -> call.get();

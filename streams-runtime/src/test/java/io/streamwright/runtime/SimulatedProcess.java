@@ -1,8 +1,8 @@
 package io.streamwright.runtime;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.log.simulated.Timeline;
 import io.streamwright.loop.Loops;
@@ -36,7 +36,7 @@ final class SimulatedProcess {
     SimulatedProcess(
             AppServices services,
             StreamsConfig config,
-            LogClient log,
+            EngineLog log,
             Timeline timeline,
             Executor background,
             Executor blockingCalls) {

@@ -3,7 +3,7 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.change.shadow.ShadowTopology;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
@@ -70,7 +70,7 @@ record SimulatedProgram(Blueprint blueprint, StreamsConfig config, Clock clock) 
     }
 
     /** Returns the definitions of the tasks for an audit, apart from all instances. */
-    TaskDefinitions definitions(Path directory, LogClient log) {
+    TaskDefinitions definitions(Path directory, EngineLog log) {
         return new TaskDefinitions(services(new UUID(0, 0), directory, ErrorListener.NONE, new Failures()), log);
     }
 

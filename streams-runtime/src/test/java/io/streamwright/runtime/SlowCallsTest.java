@@ -11,7 +11,7 @@ import io.streamwright.kstream.AsyncMapper;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
@@ -171,7 +171,7 @@ final class SlowCallsTest {
         int kills = LongRuns.choose(1, 5);
         int keys = 500;
         int records = kills * 4_000;
-        try (var harness = new AppHarness(directory, Logs.installed(), address)) {
+        try (var harness = new AppHarness(directory, LogProviders.installed(), address)) {
             harness.createTopic(in, partitions);
             harness.createTopic(out, 1);
             write(harness, partitions, keys, records);
@@ -183,7 +183,7 @@ final class SlowCallsTest {
             assertThat(process.killAfter(1)).containsExactly(KilledCalls.HAS_COMMITTED);
         }
 
-        try (var harness = new AppHarness(directory, Logs.installed(), address)) {
+        try (var harness = new AppHarness(directory, LogProviders.installed(), address)) {
             assertThat(harness.read(out).size()).isStrictlyBetween(0, records);
             try (StreamsApp app =
                     KilledCalls.app(harness, id, (key, value) -> CompletableFuture.completedFuture(value))) {
@@ -243,7 +243,9 @@ final class SlowCallsTest {
     private AppHarness harness(boolean onKafka, int partitions) {
         AppHarness harness = onKafka
                 ? new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address())
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address())
                 : new AppHarness(directory);
         harness.createTopic(in, partitions);
         harness.createTopic(out, 1);

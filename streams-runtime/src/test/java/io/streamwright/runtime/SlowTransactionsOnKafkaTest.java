@@ -6,7 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KStream;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,8 +47,8 @@ final class SlowTransactionsOnKafkaTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
         harness.createTopic(id + "-in", 1);
         harness.createTopic(id + "-out", 1);
     }

@@ -18,11 +18,11 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StateRestoreListener;
@@ -65,7 +65,8 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
 
     @Override
     AppHarness open() {
-        return new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        return new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address());
     }
 
     @Test
@@ -274,12 +275,12 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         // The leader gets the start offsets from before the trimming.
         harness = new AppHarness(
                 directory,
-                Proxies.<LogProvider, LogClient>mapping(
+                Proxies.<LogProvider, EngineLog>mapping(
                         LogProvider.class,
-                        Logs.installed(),
+                        LogProviders.installed(),
                         "open",
-                        log -> Proxies.<LogClient, LogTopics>mapping(
-                                LogClient.class, log, "topics", StandbysOnKafkaTest::untrimmedForTheLeader)),
+                        log -> Proxies.<EngineLog, LogAdmin>mapping(
+                                EngineLog.class, log, "topics", StandbysOnKafkaTest::untrimmedForTheLeader)),
                 KafkaBroker.shared().address());
         StreamsApp first = watch("first", StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, "2");
         trimChangelogOf(first);
@@ -290,9 +291,9 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         assertThat(events).contains("second PROMOTED");
     }
 
-    private static LogTopics untrimmedForTheLeader(LogTopics topics) {
+    private static LogAdmin untrimmedForTheLeader(LogAdmin topics) {
         return Proxies.around(
-                LogTopics.class,
+                LogAdmin.class,
                 topics,
                 (method, arguments, call) -> method.equals("requestOffsets")
                                 && OffsetQuery.START.equals(arguments[1])
@@ -308,7 +309,7 @@ final class StandbysOnKafkaTest extends SharedTasksFixture {
         write();
         awaitCaughtUp(app);
         String changelog = id + "-counts-changelog";
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         topics.alterConfig(changelog, Map.of("cleanup.policy", "compact,delete"), Set.of());
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(number -> new TopicPartition(changelog, number))

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Pause;
 import io.streamwright.processor.PunctuationType;
@@ -36,7 +36,7 @@ final class StandstillRuleTest extends StandstillFixture {
 
     private static final String LOGGER = "io.streamwright.runtime.status.Standstills";
 
-    private final FaultyLog log = FaultyLog.over(Logs.installed());
+    private final FaultyLog log = FaultyLog.over(LogProviders.installed());
     private final Gate gate = new Gate();
 
     @BeforeEach
@@ -169,7 +169,7 @@ final class StandstillRuleTest extends StandstillFixture {
                 LogProvider.class,
                 log,
                 (method, arguments, call) -> method.equals("open")
-                        ? Proxies.around(LogClient.class, (LogClient) call.get(), client)
+                        ? Proxies.around(EngineLog.class, (EngineLog) call.get(), client)
                         : call.get());
     }
 

@@ -21,13 +21,13 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Pause;
 import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.processor.TaskId;
@@ -461,7 +461,7 @@ final class StandstillTest extends StandstillFixture {
 
     @Test
     void offlinePartition_isNotBlamedByATaskThatKeepsCommitting() {
-        LogProvider offline = intercepting(LogProvider.class, Logs.installed(), new TopicPartition(input, 0));
+        LogProvider offline = intercepting(LogProvider.class, LogProviders.installed(), new TopicPartition(input, 0));
         try (StreamsApp app = new StreamsApp(idleAndBusy(), settings("disk"), offline)) {
             app.start();
 
@@ -482,7 +482,7 @@ final class StandstillTest extends StandstillFixture {
             }
             try {
                 Object result = method.invoke(target, arguments);
-                return result instanceof LogClient || result instanceof LogTopics
+                return result instanceof EngineLog || result instanceof LogAdmin
                         ? intercepting(method.getReturnType(), result, offline)
                         : result;
             } catch (InvocationTargetException e) {
@@ -581,7 +581,7 @@ final class StandstillTest extends StandstillFixture {
 
     @Test
     void commitWithoutResponse_namesTheTransaction_alsoWhenTheTaskMustMove() {
-        FaultyLog log = FaultyLog.over(Logs.installed());
+        FaultyLog log = FaultyLog.over(LogProviders.installed());
         Fault held = log.at(LogCall.COMMIT).afterItTookEffect().hold();
         String other = id + "-other";
         harness.createTopic(other, 1);

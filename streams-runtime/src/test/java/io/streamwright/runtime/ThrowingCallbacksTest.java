@@ -9,7 +9,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.CallbackApp.UserCallback;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.testing.FaultyLog;
@@ -185,8 +185,8 @@ final class ThrowingCallbacksTest {
     void assignorThatThrowsInALaterRebalanceOnKafka_failsTheApplication(Kind kind) throws InterruptedException {
         String id = "throwing-assignor-" + kind;
         AtomicBoolean armed = new AtomicBoolean();
-        try (AppHarness kafka =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (AppHarness kafka = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             kafka.createTopic(id, 1);
             Properties settings =
                     kafka.settings("application.id", id, "task.assignor.class", CallbackApp.Assignor.class.getName());
@@ -216,8 +216,8 @@ final class ThrowingCallbacksTest {
             throws InterruptedException {
         String id = "throwing-" + method + "-" + kind;
         Topology copy = new Topology().addSource("source", id).addSink("sink", id + "-out", "source");
-        try (AppHarness kafka =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (AppHarness kafka = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             kafka.createTopic(id, 1);
             kafka.createTopic(id + "-out", 1);
             kafka.write(id, "a", "1");

@@ -9,10 +9,10 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.kafka.LimitedService;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -60,9 +60,9 @@ final class TopicQuotaTest {
 
     @Test
     void eachRequestIsThrottledOnce_allSucceed() {
-        try (LogClient log =
-                Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", throttling(1)))) {
-            LogTopics topics = log.topics();
+        try (EngineLog log =
+                LogProviders.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", throttling(1)))) {
+            LogAdmin topics = log.topics();
             var topic = new TopicSpec(input, 1, Map.of());
 
             topics.checkCreation(topic);
@@ -79,8 +79,8 @@ final class TopicQuotaTest {
 
     @Test
     void closedWhileTheStartWaitsForTheQuota_applicationEnds() {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             harness.createTopic(input, 1);
             Properties settings = harness.settings("application.id", id);
             try (StreamsApp app = new StreamsApp(threeCounts(), settings, throttling(Integer.MAX_VALUE))) {
@@ -99,7 +99,7 @@ final class TopicQuotaTest {
     @LongRuns.Only
     void quotaOutlastsTheAdminTimeout_restoreWaitsAndCountsAreExact() throws Exception {
         try (var broker = KafkaBroker.start(Map.of());
-                var harness = new AppHarness(directory.resolve("state"), Logs.installed(), broker.address());
+                var harness = new AppHarness(directory.resolve("state"), LogProviders.installed(), broker.address());
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
             harness.createTopic(input, 32);
             harness.createTopic(id + ".out", 1);

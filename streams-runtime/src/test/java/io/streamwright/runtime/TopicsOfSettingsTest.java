@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
+import io.streamwright.settings.Strictness;
 import io.streamwright.testing.Warnings;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

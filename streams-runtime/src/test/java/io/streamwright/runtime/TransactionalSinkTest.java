@@ -17,7 +17,7 @@ import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
@@ -331,7 +331,9 @@ final class TransactionalSinkTest {
     void applicationIsReset_isRefused_untilTheChangeIsAccepted(boolean onKafka) throws InterruptedException {
         try (AppHarness harness = onKafka
                 ? new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address())
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address())
                 : new AppHarness(directory)) {
             createTopics(harness, 1);
             write(harness, 0, 3);
@@ -361,7 +363,9 @@ final class TransactionalSinkTest {
         });
         try (AppHarness harness = onKafka
                 ? new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address())
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address())
                 : new AppHarness(directory)) {
             createTopics(harness, 1);
             write(harness, 0, 20);

@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.InvalidStateStoreException;
@@ -28,9 +27,10 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
@@ -179,7 +179,7 @@ final class UnderKafkaNamesTest {
         in.to((key, value, context) -> "for-" + key);
         in.filter((key, value) -> false).to("unused");
         try (var broker = KafkaBroker.start(Map.of("num.partitions", "3"));
-                var harness = new AppHarness(directory, Logs.installed(), broker.address());
+                var harness = new AppHarness(directory, LogProviders.installed(), broker.address());
                 StreamsApp app = harness.app(builder.build(), harness.settings("metadata.max.age.ms", "500"))) {
             app.start();
             await().atMost(LONG.multipliedBy(2)).until(app::state, State.RUNNING::equals);
@@ -511,7 +511,7 @@ final class UnderKafkaNamesTest {
                 .peek((key, value) -> reached.countDown())
                 .to((key, value, context) -> key);
         try (var broker = KafkaBroker.start(Map.of());
-                var harness = new AppHarness(directory, Logs.installed(), broker.address());
+                var harness = new AppHarness(directory, LogProviders.installed(), broker.address());
                 StreamsApp app = harness.app(
                         builder.build(),
                         harness.settings(

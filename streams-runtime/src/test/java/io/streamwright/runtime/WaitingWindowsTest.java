@@ -6,7 +6,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.WaitingWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.TaskId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class WaitingWindowsTest {
 
     @Test
     void windowsThatWaitForNewerRecords_areInTheProgress(@TempDir Path directory) throws InterruptedException {
-        try (AppHarness harness = new AppHarness(directory, Logs.installed())) {
+        try (AppHarness harness = new AppHarness(directory, LogProviders.installed())) {
             harness.createTopic("in", 1);
             harness.write("in", "a", "0", "b", "1", "a", "2");
             StreamsBuilder builder = new StreamsBuilder();

@@ -14,15 +14,15 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import java.lang.reflect.InvocationTargetException;
@@ -164,7 +164,7 @@ final class WatermarkFailuresTest {
     }
 
     private static LogProvider withSlowRequest(AtomicBoolean isNextSlow) {
-        return (LogProvider) intercept(LogProvider.class, Logs.installed(), isNextSlow);
+        return (LogProvider) intercept(LogProvider.class, LogProviders.installed(), isNextSlow);
     }
 
     private static Object intercept(Class<?> type, Object target, AtomicBoolean isNextSlow) {
@@ -176,7 +176,7 @@ final class WatermarkFailuresTest {
             }
             try {
                 Object result = method.invoke(target, arguments);
-                return result instanceof LogClient || result instanceof LogTopics
+                return result instanceof EngineLog || result instanceof LogAdmin
                         ? intercept(method.getReturnType(), result, isNextSlow)
                         : result;
             } catch (InvocationTargetException e) {
@@ -278,7 +278,7 @@ final class WatermarkFailuresTest {
             countByMinute(moved.filter((key, value) -> true).groupByKey(), EmitStrategy.onWindowClose(), out);
         }
         try (KafkaBroker broker = KafkaBroker.start(Map.of("offset.metadata.max.bytes", "1024"));
-                var harness = new AppHarness(directory, Logs.installed(), broker.address())) {
+                var harness = new AppHarness(directory, LogProviders.installed(), broker.address())) {
             harness.createTopic(in, 2);
             harness.createTopic(out, 1);
             writeMinutes(harness, in, 0, 7);
@@ -293,7 +293,9 @@ final class WatermarkFailuresTest {
     private AppHarness harness(boolean onKafka) {
         return onKafka
                 ? new AppHarness(
-                        directory, Logs.installed(), KafkaBroker.shared().address())
+                        directory,
+                        LogProviders.installed(),
+                        KafkaBroker.shared().address())
                 : new AppHarness(directory);
     }
 

@@ -17,7 +17,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -66,7 +66,8 @@ class WatermarkTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 4, 16})
     void backlog_isCountedWhole(int partitions) throws IOException {
-        try (var harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"))) {
+        try (var harness =
+                new AppHarness(directory, LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             assertCountedWhole(harness, partitions, 1);
         }
     }
@@ -81,8 +82,8 @@ class WatermarkTest {
     @ParameterizedTest
     @MethodSource("clusters")
     void backlogOnKafka_isCountedWhole(int partitions, int instances) throws IOException {
-        try (var harness =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             assertCountedWhole(harness, partitions, instances);
         }
     }

@@ -13,8 +13,8 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.runtime.topics.WindowChangelogs;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.Warnings;
@@ -51,7 +51,7 @@ final class WindowChangelogsTest {
     Path directory;
 
     private AppHarness harness;
-    private LogTopics topics;
+    private LogAdmin topics;
 
     @BeforeEach
     void createTopics() {
@@ -164,8 +164,8 @@ final class WindowChangelogsTest {
                 .isEmpty();
     }
 
-    private LogTopics without(String acl) {
-        return Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+    private LogAdmin without(String acl) {
+        return Reflection.newProxy(LogAdmin.class, (proxy, method, arguments) -> {
             if (method.getName().equals("alterConfig") && "ALTER_CONFIGS".equals(acl)) {
                 throw new TopicAuthorizationException(Set.of(CHANGELOG));
             }

@@ -15,7 +15,7 @@ import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.UnlimitedWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.state.WindowStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

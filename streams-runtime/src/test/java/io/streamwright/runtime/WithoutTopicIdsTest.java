@@ -15,12 +15,12 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateRestoreListener;
@@ -81,8 +81,8 @@ final class WithoutTopicIdsTest {
             }
 
             @Override
-            public LogClient open(String address, Map<String, ?> config) {
-                return withoutIds(Logs.open(address, config));
+            public EngineLog open(String address, Map<String, ?> config) {
+                return withoutIds(LogProviders.open(address, config));
             }
         });
         List.of("in", "out", "dead", "names").forEach(topic -> harness.createTopic(topic, 1));
@@ -285,8 +285,8 @@ final class WithoutTopicIdsTest {
         assertThat(ids.of("in")).isNotEqualTo(before);
     }
 
-    private LogClient withoutIds(LogClient log) {
-        LogTopics topics = Proxies.around(LogTopics.class, log.topics(), (method, arguments, call) -> {
+    private EngineLog withoutIds(EngineLog log) {
+        LogAdmin topics = Proxies.around(LogAdmin.class, log.topics(), (method, arguments, call) -> {
             if (hidesDeployment && Arrays.toString(arguments).contains(DEPLOYMENT)) {
                 throw new TopicAuthorizationException(Set.of(DEPLOYMENT));
             }
@@ -297,7 +297,7 @@ final class WithoutTopicIdsTest {
                 default -> call.get();
             };
         });
-        return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+        return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
             case "forBookkeeping" -> withoutIds(log);
             default -> call.get();

@@ -13,14 +13,14 @@ import io.streamwright.Topology;
 import io.streamwright.control.Requests;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.replay.DeadLetterQueue;
@@ -218,10 +218,10 @@ final class LiveSavepointTest {
     private Savepoints tool(Proxies.Interceptor lookups, UnaryOperator<List<FetchedRecords>> polls) {
         LogProvider provider = Proxies.mapping(
                 LogProvider.class,
-                Logs.installed(),
+                LogProviders.installed(),
                 "open",
-                (LogClient log) -> Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
-                    case "topics" -> Proxies.around(LogTopics.class, log.topics(), lookups);
+                (EngineLog log) -> Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
+                    case "topics" -> Proxies.around(LogAdmin.class, log.topics(), lookups);
                     case "openReader" -> Proxies.mapping(LogReader.class, (LogReader) call.get(), "poll", polls);
                     default -> call.get();
                 }));

@@ -12,7 +12,7 @@ import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.ValueMapper;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.api.Record;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
@@ -68,7 +68,7 @@ final class SavepointOnKafkaTest {
         }
         try (var kafka = new AppHarness(
                 directory.resolve("kafka"),
-                Logs.installed(),
+                LogProviders.installed(),
                 KafkaBroker.shared().address())) {
             kafka.createTopic(id + ".dead", 1);
             Savepoints savepoints = Savepoints.of(settings(kafka));
@@ -100,7 +100,7 @@ final class SavepointOnKafkaTest {
     void editIsForwarded_sinkGetsEachUpdateOnceBeforeFurtherInput(@TempDir Path directory) throws InterruptedException {
         try (var kafka = new AppHarness(
                 directory.resolve("state"),
-                Logs.installed(),
+                LogProviders.installed(),
                 KafkaBroker.shared().address())) {
             kafka.createTopic(input, 3);
             kafka.createTopic(id + ".dead", 1);
@@ -123,8 +123,8 @@ final class SavepointOnKafkaTest {
 
     @Test
     void historyIsDeletedAfterAReset_replayIsRefused(@TempDir Path directory) throws InterruptedException {
-        try (var kafka =
-                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var kafka = new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address())) {
             kafka.createTopic(input, PARTITIONS);
             kafka.createTopic(id + ".dead", 1);
             var app = new SummingApp(kafka, id, input, id + ".dead", false);

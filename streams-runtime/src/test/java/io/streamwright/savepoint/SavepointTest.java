@@ -26,7 +26,7 @@ import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.OutputWatch;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class Load implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(3);
     private static final int KEYS_OF_TASK = 8;
 
-    private final LogClient log;
+    private final EngineLog log;
     private final SteadyWriter writer;
     private final CountedOutput output = new CountedOutput();
     private final OutputWatch watch;
@@ -29,14 +29,14 @@ final class Load implements AutoCloseable {
     /** Creates the topics that are missing, and starts writing input and watching output. */
     Load(CountingApplication application, int tasks) {
         this.tasks = tasks;
-        this.log = Logs.open(application.address(), Map.of());
+        this.log = LogProviders.open(application.address(), Map.of());
         log.topics().createIfMissing(new TopicSpec(application.input(), tasks, Map.of()));
         log.topics().createIfMissing(new TopicSpec(application.output(), tasks, Map.of()));
         this.writer = new SteadyWriter(application.address(), application.input(), tasks * KEYS_OF_TASK);
         this.watch = new OutputWatch(application.address(), application.output(), output::add);
     }
 
-    LogClient log() {
+    EngineLog log() {
         return log;
     }
 

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.runtime.GroupCommitLog;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.Fault;
@@ -70,7 +70,7 @@ final class UnavailablePartitionTest {
     void partitionLacksReplicas_thenALeader_thenItsMarkers_otherTasksKeepCommitting_andOutputIsExact()
             throws Exception {
         // Kafka's own topics are created on the first broker, which is thus the coordinator of all ids.
-        try (LogClient log = Logs.open(first.address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(first.address(), Map.of())) {
             log.openWriter(new WriterOptions("any", LONG, LONG)).close();
         }
         try (KafkaBroker second = first.startPeer(2, BROKER_SETTINGS)) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.change.shadow.Copies;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
@@ -52,7 +52,7 @@ final class LimitedCopiesTest {
         Map<String, String> common = new HashMap<>();
         common.compute(TOMBSTONES, (name, none) -> ownMs);
         common.compute("retention.ms", (name, none) -> maxRetentionMs);
-        try (LogClient log = Logs.open("memory:" + UUID.randomUUID(), Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:" + UUID.randomUUID(), Map.of())) {
             log.topics().create(new TopicSpec("out", 2, Map.of("cleanup.policy", policy)));
             var creation = new TopicCreation(service.around(log).topics(), common);
             // A restore checks the copies that it creates in this way.
@@ -78,7 +78,7 @@ final class LimitedCopiesTest {
             restore(saveRunning(original));
             startShadow(sums(in -> in));
             topicsOfTool = topics ->
-                    Proxies.mapping(LogTopics.class, topics, "tombstoneRetentionMs", any -> OptionalLong.of(keptMs));
+                    Proxies.mapping(LogAdmin.class, topics, "tombstoneRetentionMs", any -> OptionalLong.of(keptMs));
             ShadowSwitch correcting = tool().correcting(Set.of("out"));
 
             if (asks) {
@@ -93,7 +93,7 @@ final class LimitedCopiesTest {
             startOriginal(sums(in -> in), 111);
             startShadow(sums(in -> in));
             topicsOfTool = topics ->
-                    Proxies.mapping(LogTopics.class, topics, "tombstoneRetentionMs", any -> OptionalLong.of(0));
+                    Proxies.mapping(LogAdmin.class, topics, "tombstoneRetentionMs", any -> OptionalLong.of(0));
 
             run(tool().correcting(Set.of("out")));
 
@@ -104,7 +104,7 @@ final class LimitedCopiesTest {
         void retentionHasDeletedRowsOfTheCopy_asksBeforeACorrectionDeletesThem() {
             startOriginal(sums(in -> in), 111);
             startShadow(sums(in -> in));
-            LogTopics topics = original.cluster().topics();
+            LogAdmin topics = original.cluster().topics();
             topics.deleteRecordsBefore(topics.stableOffsets(Set.of(new TopicPartition(COPY, 0))));
 
             assertThatThrownBy(() -> run(tool().correcting(Set.of("out"))))

@@ -10,7 +10,7 @@ import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import io.streamwright.harness.broker.GuideAcls;
 import io.streamwright.harness.broker.KafkaLauncher;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.kafka.SecuredBroker;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.shadow.ComparedOutput.Finding;
@@ -73,7 +73,7 @@ final class ShadowOfKafkaStreamsTest {
         int rows = Integer.getInteger("rows", usualRows);
         try (SecuredBroker broker = SecuredBroker.start(directory);
                 var harness = new AppHarness(
-                        directory, Logs.installed(), broker.broker().address())) {
+                        directory, LogProviders.installed(), broker.broker().address())) {
             harness.createTopic("in", 2);
             harness.createTopic("out", 3);
             broker.allowOnly(acls());

@@ -1,7 +1,7 @@
 package io.streamwright.shadow;
 
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.LogProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -13,10 +13,10 @@ import io.streamwright.change.command.CommandTime;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -66,7 +66,7 @@ abstract class SwitchFixture {
     SimulatedApp original;
     SimulatedApp shadow;
     Map<String, String> inputSettings = Map.of();
-    UnaryOperator<LogTopics> topicsOfTool = UnaryOperator.identity();
+    UnaryOperator<LogAdmin> topicsOfTool = UnaryOperator.identity();
     boolean hasDeadLetters = true;
     int outputPartitions = 1;
     boolean isFixed;
@@ -179,7 +179,7 @@ abstract class SwitchFixture {
                 LogProvider.class,
                 shadow.logOfTools(SimulatedInstance::withFrequentLookups),
                 "open",
-                (LogClient log) -> Proxies.around(LogClient.class, log, (method, arguments, call) -> {
+                (EngineLog log) -> Proxies.around(EngineLog.class, log, (method, arguments, call) -> {
                     if (method.equals("join")) {
                         throw new GroupMaxSizeReachedException("the group has members");
                     }

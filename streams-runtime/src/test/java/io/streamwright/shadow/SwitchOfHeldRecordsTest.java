@@ -17,7 +17,7 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
@@ -383,8 +383,8 @@ final class SwitchOfHeldRecordsTest extends SwitchFixture {
                             : new OffsetAndMetadata(offset.offset(), time.encode());
                 }));
         topicsOfTool = topics -> Proxies.mapping(
-                LogTopics.class,
-                Proxies.mapping(LogTopics.class, topics, "committedOffsets", withoutChecksums),
+                LogAdmin.class,
+                Proxies.mapping(LogAdmin.class, topics, "committedOffsets", withoutChecksums),
                 "lastCommittedOffsets",
                 withoutChecksums);
 

@@ -14,9 +14,9 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
@@ -183,13 +183,13 @@ final class SwitchOfIdleInputTest extends SwitchFixture {
                 ApplicationDrain.of(original.settingsOfTools(), logOfRunning()), Duration.ofMinutes(5), time());
     }
 
-    private LogClient withFailingEndOffsets(LogClient log, AtomicLong endMs) {
+    private EngineLog withFailingEndOffsets(EngineLog log, AtomicLong endMs) {
         return Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "topics",
-                (LogTopics topics) -> Proxies.around(
-                        LogTopics.class,
+                (LogAdmin topics) -> Proxies.around(
+                        LogAdmin.class,
                         topics,
                         (method, arguments, call) -> method.equals("requestOffsets")
                                         && original.elapsedMs() < endMs.get()

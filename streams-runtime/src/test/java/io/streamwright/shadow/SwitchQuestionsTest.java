@@ -10,7 +10,7 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.mend.SimulatedMend;
 import io.streamwright.reset.ApplicationReset;
@@ -256,7 +256,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
         startOriginal(sums(in -> in), 1, 10);
         startShadow(sums(in -> in));
         var hasPassed = new AtomicBoolean();
-        topicsOfTool = topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+        topicsOfTool = topics -> Proxies.around(LogAdmin.class, topics, (method, arguments, call) -> {
             if (method.equals("intactEndOffset") && !hasPassed.getAndSet(true)) {
                 var searched = (TopicPartition) arguments[0];
                 topics.deleteRecordsBefore(Map.of(searched, 1L));
@@ -306,7 +306,7 @@ final class SwitchQuestionsTest extends SwitchFixture {
         original.runFor(10_000);
         startShadow(code);
         topicsOfTool = topics -> Proxies.around(
-                LogTopics.class,
+                LogAdmin.class,
                 topics,
                 (method, arguments, call) ->
                         method.equals("effectiveConfig") && arguments[0].equals("in") ? Optional.empty() : call.get());

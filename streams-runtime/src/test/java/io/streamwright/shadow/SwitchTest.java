@@ -16,7 +16,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueMapper;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
@@ -113,7 +113,7 @@ final class SwitchTest {
         awaitValues("next-streamwright-shadow-out-copy", "first");
         var command = new RestrictedLog();
         command.isOpenElsewhere = true;
-        ShadowSwitch tool = ShadowSwitch.of(harness.settings(SHADOW), command.around(Logs.installed()));
+        ShadowSwitch tool = ShadowSwitch.of(harness.settings(SHADOW), command.around(LogProviders.installed()));
 
         assertThatThrownBy(tool::plan).hasMessageContaining("no instance of application app runs");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterators;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.memory.StateMemory;
 import java.nio.file.Path;

@@ -2,19 +2,19 @@ package io.streamwright.store;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.PartialClient;
 import io.streamwright.log.PartialTopics;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.OffsetQuery;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -151,7 +151,7 @@ final class FakeLog implements PartialClient {
     }
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return new Topics();
     }
 

@@ -3,9 +3,9 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.committed.KeyRange;
 import java.nio.file.Path;
 import java.util.ArrayList;

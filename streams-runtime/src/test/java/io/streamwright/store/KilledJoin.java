@@ -4,9 +4,9 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import io.streamwright.state.spec.StoreLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.WatchKey;

@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

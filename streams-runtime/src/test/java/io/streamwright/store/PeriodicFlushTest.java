@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.loop.ManualClock;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.committed.Checkpoint;
 import java.nio.file.Path;
 import java.time.Duration;

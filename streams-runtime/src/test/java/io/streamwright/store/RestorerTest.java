@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.nio.file.Path;
 import java.time.Duration;

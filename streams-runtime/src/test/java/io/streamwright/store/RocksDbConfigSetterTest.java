@@ -8,8 +8,8 @@ import io.streamwright.rocksdb.RocksDbLibrary;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.RocksDBConfigSetter;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -241,7 +241,7 @@ final class RocksDbConfigSetterTest {
                 .context(TestContext.in(directory)
                         .with(Map.of(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, Changing.class, "my.own", "x")))
                 .logged(Stores.timestampedKeyValueStoreBuilder(
-                        ((io.streamwright.state.BuiltInKeyValueStore) Stores.persistentKeyValueStore(CHANGED))
+                        ((io.streamwright.state.spec.BuiltInKeyValueStore) Stores.persistentKeyValueStore(CHANGED))
                                 .withRowsByTime(),
                         Serdes.String(),
                         Serdes.String()))

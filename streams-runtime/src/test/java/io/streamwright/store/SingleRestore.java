@@ -1,6 +1,6 @@
 package io.streamwright.store;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.time.Duration;
 import java.util.Map;
@@ -14,12 +14,12 @@ final class SingleRestore implements AutoCloseable {
     private final Restorer restorer;
     private final RestoreProcess process;
 
-    SingleRestore(LogClient log, TaskStores stores, RestoreProgress progress) {
+    SingleRestore(EngineLog log, TaskStores stores, RestoreProgress progress) {
         this(log, stores, Map.of(), progress);
     }
 
     SingleRestore(
-            LogClient log,
+            EngineLog log,
             TaskStores stores,
             Map<TopicPartition, OffsetAndMetadata> offsets,
             RestoreProgress progress) {

@@ -2,15 +2,15 @@ package io.streamwright.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +30,12 @@ final class StoresOnALogTest {
     @TempDir
     private Path directory;
 
-    private LogClient log;
+    private EngineLog log;
     private TransactionalWriter writer;
 
     @BeforeEach
     void openLog(TestInfo test) {
-        log = Logs.open("memory:" + test.getDisplayName(), Map.of());
+        log = LogProviders.open("memory:" + test.getDisplayName(), Map.of());
         log.topics()
                 .create(new TopicSpec(TaskSetup.changelogOf(STORE).topic(), 2, Map.of("cleanup.policy", "compact")));
         writer = log.openWriter(new WriterOptions("app-0_1", Duration.ofMinutes(1), LIMIT));

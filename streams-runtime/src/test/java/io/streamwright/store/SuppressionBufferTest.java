@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.state.spec.BufferStoreSpec;
 import io.streamwright.store.buffer.BufferFormat;
 import io.streamwright.store.buffer.BufferSummary;
 import io.streamwright.store.committed.StoreInvariantException;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.runtime.InMemoryTempDir;
-import io.streamwright.state.BuiltInKeyValueStore;
 import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.spec.BuiltInKeyValueStore;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.topology.RowsByTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.StoreLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

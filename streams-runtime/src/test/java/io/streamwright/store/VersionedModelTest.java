@@ -3,11 +3,11 @@ package io.streamwright.store;
 import static io.streamwright.store.ModelRun.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.state.BuiltInVersionedStore;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.state.spec.BuiltInVersionedStore;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.versioned.VersionedStore;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,14 +3,14 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedBytesStore;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.state.spec.BuiltInVersionedStore;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
 import java.nio.charset.StandardCharsets;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.state.BuiltInWindowStore;
 import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
+import io.streamwright.state.spec.BuiltInWindowStore;
+import io.streamwright.state.spec.StoreLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,10 +9,10 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LockException;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
@@ -155,7 +155,7 @@ final class CustomStoresTest {
                 return provider.stores(name, this).get(0);
             }
         };
-        try (LogClient log = Logs.open(address, Map.of());
+        try (EngineLog log = LogProviders.open(address, Map.of());
                 var app = new StreamsApp(topology(kind, true), settings)) {
             log.topics().create(new TopicSpec("in", 1, Map.of()));
             try (var writer = TopicWriter.open(address, "in", new StringSerializer(), new StringSerializer())) {

@@ -1,13 +1,13 @@
 package io.streamwright.testing;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,9 +31,9 @@ final class FaultyLogSetup implements AutoCloseable {
     final String address = "memory:faulty-log-" + NUMBER.incrementAndGet();
     final FaultyLog faults = new FaultyLog();
     /** The log as it is. */
-    final LogClient plain = Logs.open(address, Map.of());
+    final EngineLog plain = LogProviders.open(address, Map.of());
     /** The log as the faults make it. */
-    final LogClient log = faults.open(address, Map.of());
+    final EngineLog log = faults.open(address, Map.of());
 
     FaultyLogSetup() {
         plain.topics().create(new TopicSpec(P0.topic(), 1, Map.of()));

@@ -7,15 +7,15 @@ import static io.streamwright.testing.FaultyLogSetup.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -43,7 +43,7 @@ class FaultyLogTest {
 
     private final FaultyLogSetup setup = new FaultyLogSetup();
     private final FaultyLog faults = setup.faults;
-    private final LogClient log = setup.log;
+    private final EngineLog log = setup.log;
 
     @AfterEach
     void close() {
@@ -325,16 +325,16 @@ class FaultyLogTest {
             }
 
             @Override
-            public LogClient open(String address, Map<String, ?> config) {
+            public EngineLog open(String address, Map<String, ?> config) {
                 opened.add(address + config);
-                return Logs.open(setup.address, Map.of());
+                return LogProviders.open(setup.address, Map.of());
             }
         };
         FaultyLog over = FaultyLog.over(below);
         Fault opening = over.at(LogCall.OPEN_LOG).fail(() -> new InvalidConfigurationException("struck"));
         // when
         assertThatThrownBy(() -> over.open("mine", Map.of())).isInstanceOf(InvalidConfigurationException.class);
-        LogClient client = over.open("mine", Map.of("a", "b"));
+        EngineLog client = over.open("mine", Map.of("a", "b"));
         // then
         assertThat(over.accepts("mine")).isTrue();
         assertThat(over.accepts("yours")).isFalse();

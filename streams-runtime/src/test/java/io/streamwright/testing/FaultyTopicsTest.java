@@ -3,10 +3,10 @@ package io.streamwright.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -19,8 +19,8 @@ final class FaultyTopicsTest {
     private static final List<TopicPartition> PARTITIONS = List.of(new TopicPartition("in", 0));
 
     private final FaultyLog faults = new FaultyLog();
-    private final LogClient log = faults.open("memory:faulty-topics", Map.of());
-    private final LogTopics topics = log.topics();
+    private final EngineLog log = faults.open("memory:faulty-topics", Map.of());
+    private final LogAdmin topics = log.topics();
 
     @AfterEach
     void close() {

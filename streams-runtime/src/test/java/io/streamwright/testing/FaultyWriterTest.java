@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.errors.ProducerUnusableException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;

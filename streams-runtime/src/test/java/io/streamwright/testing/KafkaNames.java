@@ -1,6 +1,6 @@
 package io.streamwright.testing;
 
-import io.streamwright.Dialect;
+import io.streamwright.settings.Dialect;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

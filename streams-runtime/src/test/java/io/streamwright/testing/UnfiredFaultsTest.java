@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
@@ -65,7 +65,7 @@ final class UnfiredFaultsTest {
     @Test
     void lastClientCloses_warnsOnceOfEachUnfiredFault_evenIfCleared() {
         try (var setup = new FaultyLogSetup()) {
-            LogClient second = setup.faults.open(setup.address, Map.of());
+            EngineLog second = setup.faults.open(setup.address, Map.of());
             setup.faults.at(LogCall.ABORT).fail(TimeoutException::new);
             setup.faults.clear();
             Fault atLastClose = setup.faults.at(LogCall.CLOSE_LOG).skip(1).watch();

@@ -1,7 +1,7 @@
 package io.streamwright.transaction;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.streamwright.transaction;
 
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.processor.TaskId;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Tag;

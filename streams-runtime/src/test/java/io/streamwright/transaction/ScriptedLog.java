@@ -1,16 +1,16 @@
 package io.streamwright.transaction;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.PartialClient;
 import io.streamwright.log.PartialTopics;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +39,7 @@ public final class ScriptedLog implements PartialClient, PartialTopics, GroupMem
     CompletableFuture<Void> abort = CompletableFuture.completedFuture(null);
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return this;
     }
 

@@ -9,7 +9,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.errors.TransactionErrorResponse;
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.processor.TaskId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.streamwright.examples.handlers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.KeyPartitioner;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,11 +21,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** An application with string records and an inspector, which reads the topic {@code in} and writes {@code out}. */
 final class SampleApp implements AutoCloseable {
     final StreamsApp app;
-    private final LogClient log;
+    private final EngineLog log;
     private final TopicWriter<String, String> input;
 
     SampleApp(Topology topology, String address, int partitions, Path state, Map<String, ?> settings) {
-        this(topology, address, partitions, state, settings, Logs.installed());
+        this(topology, address, partitions, state, settings, LogProviders.installed());
     }
 
     SampleApp(
@@ -48,7 +48,7 @@ final class SampleApp implements AutoCloseable {
                 "inspect.show.data",
                 true));
         all.putAll(settings);
-        log = Logs.open(address, Map.of("application.id", "sample"));
+        log = LogProviders.open(address, Map.of("application.id", "sample"));
         log.topics().createIfMissing(new TopicSpec("in", partitions, Map.of()));
         log.topics().createIfMissing(new TopicSpec("out", partitions, Map.of()));
         input = TopicWriter.open(log, "in", new StringSerializer(), new StringSerializer(), "input");

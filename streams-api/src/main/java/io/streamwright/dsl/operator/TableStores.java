@@ -2,7 +2,7 @@ package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
-import io.streamwright.state.KeepsHeaders;
+import io.streamwright.state.spec.KeepsHeaders;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TableStore;
 

@@ -2,8 +2,8 @@ package io.streamwright.dsl.settings;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.Strictness;
 import io.streamwright.kstream.Joined;
+import io.streamwright.settings.Strictness;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.streamwright.dsl.settings;
 
-import io.streamwright.Strictness;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.processor.StreamPartitioner;
+import io.streamwright.settings.Strictness;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 

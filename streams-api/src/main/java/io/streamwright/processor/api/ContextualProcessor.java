@@ -1,6 +1,6 @@
 package io.streamwright.processor.api;
 
-import io.streamwright.Strictness;
+import io.streamwright.settings.Strictness;
 import org.jspecify.annotations.Nullable;
 
 /**

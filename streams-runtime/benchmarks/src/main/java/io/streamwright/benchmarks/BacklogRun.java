@@ -6,9 +6,9 @@ import io.streamwright.benchmarks.trial.Footprint;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.benchmarks.trial.TrialProgress;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class BacklogRun {
 
     static BacklogCost measure(Testbed testbed, Trial trial, Wait wait) throws IOException, InterruptedException {
         BacklogCost cost;
-        try (LogClient log = Logs.open(trial.address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(trial.address(), Map.of())) {
             double brokerBefore = Throughput.cpuOf(trial.brokerPid());
             long startNanos = System.nanoTime();
             try (TrialProcess process = testbed.launch(trial)) {
@@ -60,7 +60,7 @@ final class BacklogRun {
     }
 
     /** Waits until all input and repartitioned records are committed, and returns when the output last grew. */
-    private static long awaitEnd(LogTopics topics, Trial trial, TrialProcess process, Wait wait)
+    private static long awaitEnd(LogAdmin topics, Trial trial, TrialProcess process, Wait wait)
             throws IOException, InterruptedException {
         var progress = new TrialProgress(trial, topics);
         Map<TopicPartition, Long> output = Map.of();

@@ -8,9 +8,9 @@ import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.FailureCost;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -61,7 +61,7 @@ final class FailureRun {
         try (TrialProcess process = testbed.launch(trial)) {
             cost = process.awaitResult(FailureCost.class);
         }
-        try (LogClient log = Logs.open(trial.address(), Map.of());
+        try (EngineLog log = LogProviders.open(trial.address(), Map.of());
                 TopicReader<byte[], byte[]> copies = open(log, trial.copyTopic());
                 TopicReader<byte[], byte[]> counts = open(log, trial.outputTopic())) {
             var model = new CopiesAndCounts(trial.input().amounts(), trial.failureKind(), endIndexes(log, trial));
@@ -71,12 +71,12 @@ final class FailureRun {
         return cost;
     }
 
-    private static TopicReader<byte[], byte[]> open(LogClient log, String topic) {
+    private static TopicReader<byte[], byte[]> open(EngineLog log, String topic) {
         return TopicReader.open(log, topic, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     /** Returns the index of the first uncommitted record in each input partition. */
-    private static List<Long> endIndexes(LogClient log, Trial trial) {
+    private static List<Long> endIndexes(EngineLog log, Trial trial) {
         Map<TopicPartition, OffsetAndMetadata> committed = log.topics().lastCommittedOffsets(trial.id());
         List<Long> indexes = new ArrayList<>();
         try (TopicReader<byte[], byte[]> input = open(log, trial.inputTopic())) {

@@ -12,10 +12,10 @@ import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.benchmarks.trial.TrialProgress;
 import io.streamwright.examples.Console;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,10 +56,10 @@ final class ScatteredRun {
 
     private final Testbed testbed;
     private final Trial trial;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Feed feed;
 
-    private ScatteredRun(Testbed testbed, Trial trial, LogTopics topics, Feed feed) {
+    private ScatteredRun(Testbed testbed, Trial trial, LogAdmin topics, Feed feed) {
         this.testbed = testbed;
         this.trial = trial;
         this.topics = topics;
@@ -72,7 +72,7 @@ final class ScatteredRun {
     }
 
     static Cost measure(Testbed testbed, Trial trial, Console console) throws IOException, InterruptedException {
-        try (LogClient log = Logs.open(trial.address(), Map.of());
+        try (EngineLog log = LogProviders.open(trial.address(), Map.of());
                 Feed feed = new Feed(trial)) {
             Cost cost = new ScatteredRun(testbed, trial, log.topics(), feed).run(console);
             testbed.check(trial, trial.input().records());

@@ -1,7 +1,7 @@
 package io.streamwright.cli;
 
 import io.streamwright.cli.launch.StandardStreams;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +29,7 @@ final class BackupCommand implements Runnable {
     @Override
     public void run() {
         Path source = options.directory();
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             log.topics().backup(target);
         }
         streams.out().println("backed up " + source + " to " + target);

@@ -3,8 +3,8 @@ package io.streamwright.cli;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.EngineLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -71,7 +71,7 @@ final class ConsumeCommand implements Callable<Integer> {
         }
         String name = topic.name();
         awaitIfFollowing("the log at " + options.address(), () -> !options.isMissing());
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             awaitIfFollowing("topic " + name, () -> log.topics().describe(name).isPresent());
             topic.existingIn(log.topics());
             try (TopicReader<byte[], byte[]> reader =

@@ -4,7 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class LagCommand implements Runnable {
         Optional<String> selected = group.or(
                         () -> Optional.ofNullable(options.settings().getProperty(StreamsConfig.APPLICATION_ID_CONFIG)))
                 .map(String::strip);
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
 
             Table table = new Table("GROUP", "TOPIC", "PARTITION", "COMMITTED", "STABLE-OFFSET", "LAG");
             for (String id : new TreeSet<>(selected.map(Set::of).orElseGet(log.topics()::groupIds))) {
@@ -78,7 +78,7 @@ final class LagCommand implements Runnable {
     }
 
     private static void addRows(
-            Table table, LogClient log, String id, Map<TopicPartition, OffsetAndMetadata> committed) {
+            Table table, EngineLog log, String id, Map<TopicPartition, OffsetAndMetadata> committed) {
         List<TopicPartition> partitions = new ArrayList<>();
         new TreeMap<>(log.topics()
                         .partitionCounts(committed.keySet().stream()

@@ -11,8 +11,8 @@ import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.Explanation;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -110,11 +110,11 @@ final class LogOptions {
     }
 
     boolean isMissing() {
-        return address().startsWith(EMBEDDED) && !Logs.mayExist(address());
+        return address().startsWith(EMBEDDED) && !LogProviders.mayExist(address());
     }
 
     /** Opens an existing log, so that a mistyped path does not create one. */
-    LogClient open() {
+    EngineLog open() {
         if (isMissing()) {
             throw new UsageException("there is no log in " + directory().toAbsolutePath()
                     + "; check the path, or create one with 'topics create'");
@@ -122,11 +122,11 @@ final class LogOptions {
         return openOrCreate();
     }
 
-    LogClient openOrCreate() {
+    EngineLog openOrCreate() {
         Map<String, String> config = new HashMap<>(Maps.fromProperties(settings()));
         config.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory, as an application does
         try {
-            return Logs.open(address(), config);
+            return LogProviders.open(address(), config);
         } catch (ConfigException invalid) {
             throw new UsageException(Explanation.of(invalid));
         }

@@ -3,8 +3,8 @@ package io.streamwright.cli;
 import io.streamwright.cli.input.RecordParser;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -82,7 +82,7 @@ final class ProduceCommand implements Callable<Integer> {
         Optional<Path> file = fileArgument
                 .or(() -> fileOption)
                 .filter(path -> !path.toString().equals("-"));
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             topic.existingIn(log.topics());
             if (file.isEmpty()) {
                 produce(log, "standard input", streams.in());
@@ -116,7 +116,7 @@ final class ProduceCommand implements Callable<Integer> {
         }
     }
 
-    private void produce(LogClient log, String name, InputStream in) throws IOException {
+    private void produce(EngineLog log, String name, InputStream in) throws IOException {
         try (TopicWriter<byte[], byte[]> writer = TopicWriter.open(
                         log,
                         topic.name(),

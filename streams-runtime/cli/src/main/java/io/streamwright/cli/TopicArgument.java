@@ -1,8 +1,8 @@
 package io.streamwright.cli;
 
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,7 +24,7 @@ final class TopicArgument {
         return argument.orElseGet(option::orElseThrow);
     }
 
-    TopicSpec existingIn(LogTopics topics) {
+    TopicSpec existingIn(LogAdmin topics) {
         return topics.describe(name())
                 .orElseThrow(() -> new UsageException("topic " + name()
                         + " does not exist; create it with 'topics create', or let the application that writes it do so. Existing topics include "

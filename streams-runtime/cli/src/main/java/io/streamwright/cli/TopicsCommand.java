@@ -3,9 +3,9 @@ package io.streamwright.cli;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +30,7 @@ final class TopicsCommand {
 
     @Command(header = "Prints the names of the topics that this user may describe.")
     void list(@Mixin LogOptions options) {
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             log.topics().names().stream().sorted().forEach(out::println);
         }
     }
@@ -38,7 +38,7 @@ final class TopicsCommand {
     @Command(header = "Creates a topic, and the embedded log if there is none.")
     void create(@Mixin TopicArgument topic, @Mixin LogOptions options, @Mixin Creation creation) {
         TopicSpec spec = new TopicSpec(topic.name(), creation.partitions, creation.config);
-        try (LogClient log = options.openOrCreate()) {
+        try (EngineLog log = options.openOrCreate()) {
             boolean created = log.topics().createIfMissing(spec);
             if (!created && !creation.ifNotExists) {
                 throw new UsageException("topic " + spec.name() + " already exists");
@@ -49,8 +49,8 @@ final class TopicsCommand {
 
     @Command(header = "Prints the settings and offsets of a topic.")
     void describe(@Mixin TopicArgument topic, @Mixin LogOptions options) {
-        try (LogClient log = options.open()) {
-            LogTopics topics = log.topics();
+        try (EngineLog log = options.open()) {
+            LogAdmin topics = log.topics();
             TopicSpec spec = topic.existingIn(topics);
             printSettings(topics, spec);
             List<TopicPartition> partitions = partitionsOf(spec.name(), spec.partitions());
@@ -70,7 +70,7 @@ final class TopicsCommand {
                 .toList();
     }
 
-    private void printSettings(LogTopics topics, TopicSpec spec) {
+    private void printSettings(LogAdmin topics, TopicSpec spec) {
         out.println("topic " + spec.name() + ", partitions: " + spec.partitions());
         new TreeMap<>(spec.config()).forEach((name, value) -> out.println("  " + name + "=" + value));
         if (spec.config().isEmpty() && topics.ownConfig(spec.name()).isEmpty()) {
@@ -87,7 +87,7 @@ final class TopicsCommand {
         if (change.set.isEmpty() && change.remove.isEmpty()) {
             throw new UsageException("specify --config or --delete-config");
         }
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             log.topics().alterConfig(topic.existingIn(log.topics()).name(), change.set, change.remove);
             printSettings(log.topics(), topic.existingIn(log.topics()));
         }
@@ -97,7 +97,7 @@ final class TopicsCommand {
             header =
                     "Applies the retention and compaction settings that an older version ignored. This deletes records.")
     void confirm(@Mixin TopicArgument topic, @Mixin LogOptions options) {
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             log.topics().confirmConfig(topic.existingIn(log.topics()).name());
             printSettings(log.topics(), topic.existingIn(log.topics()));
         }
@@ -105,7 +105,7 @@ final class TopicsCommand {
 
     @Command(header = "Deletes a topic with its records and committed offsets.")
     void delete(@Mixin TopicArgument topic, @Mixin LogOptions options) {
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             log.topics().delete(topic.name());
             out.println("deleted topic " + topic.name());
         }

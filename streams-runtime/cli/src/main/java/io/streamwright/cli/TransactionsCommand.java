@@ -2,8 +2,8 @@ package io.streamwright.cli;
 
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionListing;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -69,7 +69,7 @@ final class TransactionsCommand implements Runnable {
     }
 
     private void repair(String topic) {
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             if (log.topics().describe(topic).isEmpty()) {
                 throw new UsageException("topic " + topic + " does not exist");
             }
@@ -87,7 +87,7 @@ final class TransactionsCommand implements Runnable {
         }
     }
 
-    private void end(LogClient log, TopicPartition partition, long firstOffset, boolean commits) {
+    private void end(EngineLog log, TopicPartition partition, long firstOffset, boolean commits) {
         try {
             streams.out().println(log.topics().endTransaction(partition, firstOffset, commits));
         } catch (IllegalArgumentException refused) {
@@ -96,7 +96,7 @@ final class TransactionsCommand implements Runnable {
     }
 
     private void list() {
-        try (LogClient log = options.open()) {
+        try (EngineLog log = options.open()) {
             Table table = new Table(
                     "TRANSACTIONAL-ID", "PRODUCER", "EPOCH", "STATE", "TIMEOUT-MS", "OPEN-SINCE", "PARTITIONS");
             for (TransactionListing listing : log.topics().transactions()) {

@@ -1,8 +1,8 @@
 package io.streamwright.inspector;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogClient;
-import io.streamwright.runtime.Inspector;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.runtime.inspection.Inspector;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
@@ -52,7 +52,7 @@ record DataCatalog(SortedMap<String, Formats> topics, List<String> stores) {
 
     private static Stream<String> matching(Pattern pattern, Inspector.Instance instance) {
         try {
-            return instance.log().map(LogClient::topics).stream()
+            return instance.log().map(EngineLog::topics).stream()
                     .flatMap(topics -> topics.names().stream())
                     .filter(pattern.asMatchPredicate())
                     .toList()

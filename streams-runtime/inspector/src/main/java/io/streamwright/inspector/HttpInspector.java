@@ -5,7 +5,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.streamwright.StreamsConfig;
-import io.streamwright.runtime.Inspector;
+import io.streamwright.runtime.inspection.Inspector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.streamwright.inspector;
 
-import io.streamwright.runtime.Inspector;
+import io.streamwright.runtime.inspection.Inspector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -3,8 +3,8 @@ package io.streamwright.inspector;
 import static io.streamwright.StreamsConfig.INSPECT_SHOW_DATA_CONFIG;
 
 import com.google.common.base.Suppliers;
-import io.streamwright.runtime.Inspector;
 import io.streamwright.runtime.InstanceStatus;
+import io.streamwright.runtime.inspection.Inspector;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

@@ -2,8 +2,8 @@ package io.streamwright.inspector;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.streamwright.runtime.ApplicationRole;
-import io.streamwright.runtime.Inspector;
 import io.streamwright.runtime.InstanceStatus;
+import io.streamwright.runtime.inspection.Inspector;
 import java.util.Optional;
 import java.util.Set;
 

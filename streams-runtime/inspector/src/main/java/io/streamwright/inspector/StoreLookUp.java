@@ -3,7 +3,7 @@ package io.streamwright.inspector;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.UnknownStateStoreException;
 import io.streamwright.processor.TaskId;
-import io.streamwright.runtime.Inspector;
+import io.streamwright.runtime.inspection.Inspector;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.MinMaxPriorityQueue;
 import io.streamwright.inspector.DataCatalog.Formats;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.runtime.Inspector;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.runtime.inspection.Inspector;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -84,7 +84,7 @@ final class TopicTail {
         Formats formats = new Formats(
                 parameters.optionalText("keyFormat").map(ByteFormat::named).orElse(usual.key()),
                 parameters.optionalText("valueFormat").map(ByteFormat::named).orElse(usual.value()));
-        LogClient log = instance.log().orElseThrow(() -> new HttpError(503, "the application is not running"));
+        EngineLog log = instance.log().orElseThrow(() -> new HttpError(503, "the application is not running"));
         try (LogReader reader = log.openReader(READER)) {
             List<TopicPartition> partitions = partitions(log, topic, parameters);
             return new TopicTail(instance, reader, formats, limit)
@@ -95,7 +95,7 @@ final class TopicTail {
         }
     }
 
-    private static List<TopicPartition> partitions(LogClient log, String topic, Parameters parameters) {
+    private static List<TopicPartition> partitions(EngineLog log, String topic, Parameters parameters) {
         Integer count = log.topics().partitionCounts(List.of(topic)).get(topic);
         if (count == null) {
             throw new HttpError(404, "topic " + topic + " does not exist");

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.testing.LongRuns;
@@ -35,7 +35,7 @@ final class SqliteApp implements AutoCloseable {
     static final Duration LONG = Duration.ofMinutes(1);
 
     private final String address = "memory:" + UUID.randomUUID();
-    private final LogClient log = Logs.open(address, Map.of());
+    private final EngineLog log = LogProviders.open(address, Map.of());
     private final Path directory;
     private final String url;
 

@@ -14,15 +14,15 @@ import io.streamwright.control.Origin;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogInUseException;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Pause;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
@@ -61,23 +61,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mayBeRetired whether the command has said so
  */
-public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) implements AutoCloseable {
+public record ApplicationLog(String id, EngineLog log, boolean mayBeRetired) implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MS = 100;
 
     /** Refers to an application other than the command's own, which may be retired. */
-    public ApplicationLog(String id, LogClient log) {
+    public ApplicationLog(String id, EngineLog log) {
         this(id, log, /* mayBeRetired= */ true);
     }
 
     /** Refers to the application that a command works on, over an open connection. */
-    public static ApplicationLog target(String id, LogClient log) {
+    public static ApplicationLog target(String id, EngineLog log) {
         return new ApplicationLog(id, log, /* mayBeRetired= */ false);
     }
 
     /** Refuses the address of a missing embedded log, which opening would create. */
     public static void requireLog(StreamsConfig settings, String participle) {
-        if (!Logs.mayExist(settings.bootstrapServers())) {
+        if (!LogProviders.mayExist(settings.bootstrapServers())) {
             throw new InvalidConfigurationException(
                     "there is no log at bootstrap.servers=" + settings.bootstrapServers() + ", so application "
                             + settings.getString(StreamsConfig.APPLICATION_ID_CONFIG) + " cannot be " + participle
@@ -85,7 +85,7 @@ public record ApplicationLog(String id, LogClient log, boolean mayBeRetired) imp
         }
     }
 
-    public static ApplicationLog open(StreamsConfig settings, BiFunction<String, Map<String, ?>, LogClient> logs) {
+    public static ApplicationLog open(StreamsConfig settings, BiFunction<String, Map<String, ?>, EngineLog> logs) {
         Map<String, Object> clients = new HashMap<>(settings.originals());
         // A static member id would replace a running instance instead of detecting it.
         clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));

@@ -19,9 +19,9 @@ import io.streamwright.control.Origin;
 import io.streamwright.control.OutputEnds;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionalWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,13 +95,13 @@ public final class History {
     }
 
     /** Reads an application's history, which is empty if it is missing or the ACLs hide it. */
-    public static History of(LogClient log, String applicationId) {
+    public static History of(EngineLog log, String applicationId) {
         var application = new ApplicationLog(applicationId, log);
         return new History(application, application.readImage(), Set.of());
     }
 
     /** Reads the history of what may be another user's application. */
-    public static Optional<History> ifAllowed(LogClient log, String applicationId) {
+    public static Optional<History> ifAllowed(EngineLog log, String applicationId) {
         try {
             return Optional.of(of(log, applicationId));
         } catch (AuthorizationException refused) {

@@ -8,8 +8,8 @@ import io.streamwright.control.Events;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.LogAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,7 +33,7 @@ final class LedgerImport {
      */
     LedgerImport(ApplicationLog application, DeploymentImage image, long present) {
         this.known = image.events().requireReadable();
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         Optional<Long> importedEnd = known.importedEnd();
         if (LedgerTopic.highWatermark(topics, application.id()) == LedgerTopic.HIDDEN) {
             this.endOffset = importedEnd.orElse(Rewind.NO_ENTRY);

@@ -6,7 +6,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -109,14 +109,14 @@ public record OwnTopics(
 
     /** Finds the other applications to which a topic may belong, and caches the lookups. */
     private static final class Others {
-        private final LogClient log;
+        private final EngineLog log;
         private final String applicationId;
         private final Set<String> topics;
         private final Set<String> visibleGroups;
         private final Map<String, Preflight.Presence> presences = new HashMap<>();
         private final Map<String, RecordedTopics> recorded = new HashMap<>();
 
-        Others(LogClient log, String applicationId) {
+        Others(EngineLog log, String applicationId) {
             this.log = log;
             this.applicationId = applicationId;
             this.topics = log.topics().names();

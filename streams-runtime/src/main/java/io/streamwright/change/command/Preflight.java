@@ -10,8 +10,8 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.loop.Causes;
@@ -46,7 +46,7 @@ public final class Preflight {
     private static final Logger LOG = LoggerFactory.getLogger(Preflight.class);
 
     private final ApplicationLog application;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Set<String> accepted;
     private final Function<String, RuntimeException> refusal;
     private final Set<Acl> missing = new LinkedHashSet<>();

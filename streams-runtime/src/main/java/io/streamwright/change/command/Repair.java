@@ -18,12 +18,12 @@ import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Causes;
 import io.streamwright.task.graph.SkippedOffsets;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ public final class Repair {
 
     /** Brokers with {@code delete.topic.enable=false} say so even for a topic that does not exist. */
     private void needDeletionEnabled() {
-        LogTopics topics = application.log().topics();
+        LogAdmin topics = application.log().topics();
         try {
             if (topics.areMadeByOthers() && check.presenceOf(before.probeTopic()) != Presence.PRESENT) {
                 topics.delete(before.probeTopic());

@@ -9,9 +9,9 @@ import io.streamwright.control.Event;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +40,7 @@ public final class ReplayLedger {
 
     private final String applicationId;
 
-    private final LogClient log;
+    private final EngineLog log;
 
     /** The end of the topic, which is read again for each use; 0 if it has no copy. */
     private final long endOffset;
@@ -49,7 +49,7 @@ public final class ReplayLedger {
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
 
     /** Reads an application's ledger, which is empty if it is missing or the ACLs hide it. */
-    public ReplayLedger(LogClient log, String applicationId) {
+    public ReplayLedger(EngineLog log, String applicationId) {
         this.applicationId = applicationId;
         this.log = log;
         long end = LedgerTopic.endOffset(log.topics(), applicationId);
@@ -59,7 +59,7 @@ public final class ReplayLedger {
     }
 
     /** Reads the ledger of another application, as far as the ACLs allow. */
-    public static Optional<ReplayLedger> ofOther(LogClient log, String applicationId) {
+    public static Optional<ReplayLedger> ofOther(EngineLog log, String applicationId) {
         try {
             return Optional.of(new ReplayLedger(log, applicationId));
         } catch (AuthorizationException refused) {

@@ -3,7 +3,7 @@ package io.streamwright.change.command;
 import com.google.common.collect.Maps;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -4,12 +4,12 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Multimap;
 import io.streamwright.assign.Subscription;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class TopicTrial {
 
     private final Preflight check;
     private final ApplicationLog application;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final TopicCreation creation;
     private final boolean hasPrefix;
     private final String fixedName;

@@ -6,7 +6,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.FillPlan;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -39,7 +39,7 @@ final class Backlog {
     private static final long MIN_INTERVAL_MS = 50;
     private static final long MAX_INTERVAL_MS = 5_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String applicationId;
     private final FillPlan fill;
 
@@ -61,7 +61,7 @@ final class Backlog {
             Blueprint topology,
             TaskLayout layout,
             FillPlan fill,
-            LogTopics topics,
+            LogAdmin topics,
             String applicationId) {
         this.topics = topics;
         this.applicationId = applicationId;

@@ -15,8 +15,8 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EndCheck;
 import io.streamwright.control.Entry;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskAccess;
@@ -53,7 +53,7 @@ public final class CorrectionFeed {
     private final Supplier<Backlog> backlog;
     private final TaskLayout layout;
     private final DeploymentWriter writer;
-    private final LogClient log;
+    private final EngineLog log;
     private final String applicationId;
     private final EndCheck end = new EndCheck("the corrections");
 

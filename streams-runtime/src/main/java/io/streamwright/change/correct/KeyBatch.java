@@ -2,9 +2,9 @@ package io.streamwright.change.correct;
 
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.control.Correction;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.task.input.RecordBytes;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,12 +35,12 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
 
     /** Reads a batch, and blocks meanwhile. Returns nothing if its keys were deleted. Keeps the values only if asked to. */
     static Optional<KeyBatch> read(
-            LogClient log, Correction correction, int partition, long fromOffset, boolean keepsValues) {
+            EngineLog log, Correction correction, int partition, long fromOffset, boolean keepsValues) {
         Correction.Range range = Objects.requireNonNull(correction.ranges().get(partition));
         TopicPartition source = correction.keysOf(partition);
         boolean isNoted = correction.kind() == Correction.Kind.NOTED;
         long startOffset = Math.max(fromOffset, range.startOffset());
-        LogTopics topics = log.topics();
+        LogAdmin topics = log.topics();
         if (topics.partitionCounts(Set.of(source.topic())).isEmpty()) {
             return Optional.empty();
         }

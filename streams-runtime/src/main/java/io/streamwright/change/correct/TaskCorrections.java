@@ -2,7 +2,7 @@ package io.streamwright.change.correct;
 
 import com.google.common.collect.Lists;
 import io.streamwright.change.correct.CorrectionFeed.Part;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.WorkSource;

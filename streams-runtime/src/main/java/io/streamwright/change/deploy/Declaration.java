@@ -6,7 +6,7 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.topology.Blueprint;
 import java.util.SortedMap;
 

@@ -3,7 +3,6 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.correct.CorrectionFeed;
 import io.streamwright.change.correct.MendFeed;
@@ -22,14 +21,15 @@ import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.TableOutput;
 import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
+import io.streamwright.settings.Strictness;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.task.input.Orders;
 import io.streamwright.topology.Blueprint;
@@ -68,7 +68,7 @@ public final class DeploymentCheck {
     private final Blueprint topology;
     private final TaskLayout layout;
     private final Declaration declared;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final DeploymentTopic deploymentTopic;
     private final DeploymentWriter writer;
     private final MergedInputsCheck mergedInputs;
@@ -96,7 +96,7 @@ public final class DeploymentCheck {
     private volatile DeploymentImage image;
     private volatile Optional<RowTransit> transit = Optional.empty();
 
-    public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
+    public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, EngineLog log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.topology = topology;
         this.layout = layout;

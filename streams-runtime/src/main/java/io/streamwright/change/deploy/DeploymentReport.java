@@ -1,10 +1,10 @@
 package io.streamwright.change.deploy;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.Fill;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.settings.Strictness;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EndCheck;
 import io.streamwright.control.RecordedFill;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.loop.Jitter;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class FillEnd {
     private static final Logger LOG = LoggerFactory.getLogger(FillEnd.class);
 
     private final DeploymentWriter writer;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String applicationId;
     private final Supplier<Optional<RowTransit>> recorded;
     private final Jitter jitter;
@@ -36,7 +36,7 @@ public final class FillEnd {
 
     FillEnd(
             DeploymentWriter writer,
-            LogTopics topics,
+            LogAdmin topics,
             String applicationId,
             Supplier<Optional<RowTransit>> recorded,
             Jitter jitter) {

@@ -11,8 +11,8 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.Blueprint;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ final class LogFacts {
     private final String applicationId;
     private final Blueprint topology;
     private final TaskLayout layout;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final DeploymentImage image;
     private final Supplier<Map<TopicPartition, OffsetAndMetadata>> committed;
     private final Set<String> existing;
@@ -54,7 +54,7 @@ final class LogFacts {
     LogFacts(
             Declaration declared,
             DeploymentImage image,
-            LogTopics topics,
+            LogAdmin topics,
             Set<String> missingEarlier,
             Set<String> outputs) {
         this.applicationId = declared.applicationId();
@@ -85,7 +85,7 @@ final class LogFacts {
 
     /** A topic of the last deployment that the ACLs now hide may hold pending work, so it counts as existing. */
     private static Set<String> existingTopics(
-            LogTopics topics, Set<String> listed, Map<String, StateDescription> before) {
+            LogAdmin topics, Set<String> listed, Map<String, StateDescription> before) {
         Set<String> existing = new HashSet<>(listed);
         for (String topic : RecordedTopics.derivedFrom(
                         Maps.filterValues(before, store -> !store.isOrphaned()).values())
@@ -102,7 +102,7 @@ final class LogFacts {
         return existing;
     }
 
-    LogTopics topics() {
+    LogAdmin topics() {
         return topics;
     }
 

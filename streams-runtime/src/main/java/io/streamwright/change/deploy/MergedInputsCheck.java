@@ -1,11 +1,11 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
-import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.TopologyException;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.settings.Strictness;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>A new one is refused if checks are strict. One that has run before only gets a warning: its results are right if the topics share no
  * key, and repartitioning would separate its keys from their state.
  */
-record MergedInputsCheck(Blueprint topology, TaskLayout layout, LogTopics topics, String applicationId) {
+record MergedInputsCheck(Blueprint topology, TaskLayout layout, LogAdmin topics, String applicationId) {
     void verify(DeploymentReport report, Strictness strictness) {
         topology.stores().forEach((name, store) -> {
             Map<String, Integer> partitions = partitionCounts(store.content().keyedSources());

@@ -3,7 +3,7 @@ package io.streamwright.change.deploy;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +25,12 @@ final class OpenTransactions {
     /** By default, a broker looks for expired transactions every 10 s. */
     private static final long ABORT_DELAY_MS = 15_000;
 
-    private final LogClient log;
+    private final EngineLog log;
     private final Clock clock;
     private final long limitMs;
     private final Map<Map.Entry<TopicPartition, Long>, Long> standsSinceMs = new HashMap<>();
 
-    OpenTransactions(LogClient log, Clock clock, long transactionTimeoutMs) {
+    OpenTransactions(EngineLog log, Clock clock, long transactionTimeoutMs) {
         this.log = log;
         this.clock = clock;
         this.limitMs = transactionTimeoutMs + ABORT_DELAY_MS;

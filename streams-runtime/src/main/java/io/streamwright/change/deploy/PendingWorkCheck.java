@@ -4,10 +4,10 @@ import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.bytes.HeapShare;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.RowKind;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the deployment that makes a change is checked, since an earlier one may have accepted a loss.
  */
-record PendingWorkCheck(LogClient log, String applicationId, OpenTransactions transactions) {
+record PendingWorkCheck(EngineLog log, String applicationId, OpenTransactions transactions) {
     /** Each takes about 60 bytes. */
     private static final int MAX_FOLLOWED_KEYS = (int) (HeapShare.FOLLOWED_KEYS.bytes() / 60);
 

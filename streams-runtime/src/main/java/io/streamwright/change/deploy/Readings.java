@@ -9,7 +9,7 @@ import com.google.common.hash.Hashing;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Note;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.LogErrors;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -5,8 +5,8 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.Set;
@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class RecordedIds {
     private static final Logger LOG = LoggerFactory.getLogger(RecordedIds.class);
 
-    private final LogClient log;
+    private final EngineLog log;
     private final DeploymentTopic deployment;
 
-    public RecordedIds(LogClient log, String applicationId) {
+    public RecordedIds(EngineLog log, String applicationId) {
         this.log = log;
         this.deployment = new DeploymentTopic(log, applicationId);
     }

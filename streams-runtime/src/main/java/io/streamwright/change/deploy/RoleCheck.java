@@ -6,7 +6,7 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Refuses a start that does not fit the application's part in a switch: as a shadow, as its successor or as a retired original. */
-record RoleCheck(StreamsConfig config, DeploymentImage image, LogTopics topics) {
+record RoleCheck(StreamsConfig config, DeploymentImage image, LogAdmin topics) {
     /** Returns the topics to record, given those that follow from the topology and the settings. */
     RecordedTopics verify(Set<String> existing, RecordedTopics own) {
         var names = new ShadowTopics(config.applicationId());

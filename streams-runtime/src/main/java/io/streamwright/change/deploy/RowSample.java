@@ -6,12 +6,12 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.primitives.Ints;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.OffsetQuery;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.OffsetQuery;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.topology.RowKind;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class RowSample {
     }
 
     /** Reads the end of a changelog. Pending work may be in any partition, whereas a few stand for a table. */
-    static RowSample latest(LogClient log, String topic, RowKind kind, long offsets) {
+    static RowSample latest(EngineLog log, String topic, RowKind kind, long offsets) {
         List<TopicPartition> all = partitionsOf(log, topic);
         Map<TopicPartition, Long> ends = lookUp(log, all, OffsetQuery.STABLE);
         List<TopicPartition> written = all.stream()
@@ -79,7 +79,7 @@ final class RowSample {
 
     /** Reads the first unread records in each partition of a repartition topic. */
     static RowSample unread(
-            LogClient log, String topic, RowKind kind, Map<TopicPartition, OffsetAndMetadata> committed) {
+            EngineLog log, String topic, RowKind kind, Map<TopicPartition, OffsetAndMetadata> committed) {
         Map<TopicPartition, Long> ends = lookUp(log, partitionsOf(log, topic), OffsetQuery.STABLE);
         Map<TopicPartition, Long> read = Maps.transformValues(committed, OffsetAndMetadata::offset);
         List<TopicPartition> lagging = ends.keySet().stream()
@@ -127,7 +127,7 @@ final class RowSample {
     }
 
     private RowSample read(
-            LogClient log, Map<TopicPartition, Long> from, Map<TopicPartition, Long> ends, int maxRecords) {
+            EngineLog log, Map<TopicPartition, Long> from, Map<TopicPartition, Long> ends, int maxRecords) {
         if (from.isEmpty()) {
             return this;
         }
@@ -184,13 +184,13 @@ final class RowSample {
         return ROW_OVERHEAD_BYTES + (value == null ? 0 : value.length);
     }
 
-    static List<TopicPartition> partitionsOf(LogClient log, String topic) {
+    static List<TopicPartition> partitionsOf(EngineLog log, String topic) {
         return IntStream.range(0, log.topics().partitionCounts(Set.of(topic)).getOrDefault(topic, 0))
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();
     }
 
-    private static Map<TopicPartition, Long> lookUp(LogClient log, List<TopicPartition> partitions, OffsetQuery query) {
+    private static Map<TopicPartition, Long> lookUp(EngineLog log, List<TopicPartition> partitions, OffsetQuery query) {
         if (partitions.isEmpty()) {
             return Map.of();
         }

@@ -2,7 +2,7 @@ package io.streamwright.change.deploy;
 
 import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.RecordedFill;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.topology.Tables;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class RowTransit {
     }
 
     /** Takes offsets that were just read, and returns whether nothing waits for the rows any more. */
-    boolean advance(FillOffsets offsets, Set<String> existing, LogTopics topics) {
+    boolean advance(FillOffsets offsets, Set<String> existing, LogAdmin topics) {
         if (!offsets.areRowsSent(recorded, existing) || !ofLookups.advance(offsets, topics)) {
             return false;
         }
@@ -71,7 +71,7 @@ final class RowTransit {
         }
 
         /** Returns whether the rows have passed. */
-        boolean advance(FillOffsets offsets, LogTopics topics) {
+        boolean advance(FillOffsets offsets, LogAdmin topics) {
             if (isOver) {
                 return true;
             }

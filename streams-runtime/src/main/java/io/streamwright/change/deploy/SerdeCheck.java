@@ -11,7 +11,6 @@ import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.change.deploy.RowSample.Row;
 import io.streamwright.change.deploy.TrialReads.Finding;
@@ -20,13 +19,14 @@ import io.streamwright.change.deploy.TrialReads.Stored;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StateDescription;
 import io.streamwright.errors.ErrorClassifier;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
-import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.settings.Strictness;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
@@ -70,7 +70,7 @@ final class SerdeCheck {
     private static final int MAX_FACTS_AT_START = 128;
     private static final int MAX_FACTS = 512;
 
-    private final LogClient log;
+    private final EngineLog log;
     private final String applicationId;
     private final AcceptedChanges acceptedChanges;
     private final boolean isStrict;
@@ -92,7 +92,7 @@ final class SerdeCheck {
 
     private record LatestRow(String id, Optional<StoredKeys.Stored> key) {}
 
-    SerdeCheck(LogClient log, StreamsConfig config, Readings readings, Clock clock) {
+    SerdeCheck(EngineLog log, StreamsConfig config, Readings readings, Clock clock) {
         this.log = log;
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.acceptedChanges = AcceptedChanges.of(config);

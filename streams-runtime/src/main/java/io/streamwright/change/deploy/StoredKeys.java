@@ -8,7 +8,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.control.Partitioning;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.KeyType;
 import io.streamwright.rows.ObjectFields;

@@ -1,6 +1,6 @@
 package io.streamwright.change.deploy;
 
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.SubstituteId;
 import java.util.HashMap;
 import java.util.Map;

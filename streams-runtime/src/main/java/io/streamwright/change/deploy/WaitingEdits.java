@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.Fill;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.store.RowEdits;
 import io.streamwright.topology.RowKind;
 import java.util.Map;
@@ -71,7 +71,7 @@ record WaitingEdits(PendingWorkCheck pending, Fill fill) {
 
     /** Nobody has asked for the former rows of a source table, so they must not need an ACL. */
     private boolean mayUse(String topic) {
-        LogTopics topics = pending.log().topics();
+        LogAdmin topics = pending.log().topics();
         return topics.names().contains(topic) && topics.mayReadAndWrite(topic);
     }
 }

@@ -2,8 +2,8 @@ package io.streamwright.change.input;
 
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.TopicConfig;
 final class InputLookups {
     private static final long DEFAULT_DELETE_RETENTION_MS = Duration.ofDays(1).toMillis();
 
-    private final LogClient log;
+    private final EngineLog log;
     private final Clock clock;
     private final Map<TopicPartition, Long> startOffsets;
     private final Map<TopicPartition, Long> stableOffsets;
@@ -33,9 +33,9 @@ final class InputLookups {
      *
      * @param searched what {@link #needsSearch} remembers
      */
-    InputLookups(LogClient log, Clock clock, Set<TopicPartition> partitions, Map<TopicPartition, Long> searched) {
+    InputLookups(EngineLog log, Clock clock, Set<TopicPartition> partitions, Map<TopicPartition, Long> searched) {
         this.searched = searched;
-        LogTopics topics = log.topics();
+        LogAdmin topics = log.topics();
         this.log = log;
         this.clock = clock;
         this.startOffsets = topics.startOffsets(partitions);
@@ -44,7 +44,7 @@ final class InputLookups {
         this.tombstoneHorizons = Suppliers.memoize(() -> topics.tombstoneHorizons(partitions));
     }
 
-    LogClient log() {
+    EngineLog log() {
         return log;
     }
 

@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.GapChecks;
 import io.streamwright.task.input.OffsetGap;
@@ -85,7 +85,7 @@ public final class InputWatch implements GapChecks {
             gap -> gap.load().map(OffsetGap.Load::endOffset).orElse(gap.offset())));
 
     private final Supplier<LiveReaders> readers;
-    private final LogClient log;
+    private final EngineLog log;
     private final Clock clock;
     private final Executor background;
     private final Consumer<InputLoss> onMissed;
@@ -111,7 +111,7 @@ public final class InputWatch implements GapChecks {
      */
     public InputWatch(
             Supplier<LiveReaders> readers,
-            LogClient log,
+            EngineLog log,
             Clock clock,
             Executor background,
             Consumer<InputLoss> onMissed) {

@@ -3,7 +3,7 @@ package io.streamwright.change.input;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.StateDescription;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.OffsetGap;
 import io.streamwright.topology.Blueprint;
@@ -51,7 +51,7 @@ public final class LiveReaders {
     }
 
     List<InputLoss> lossesAt(OffsetGap gap, InputLookups lookups) {
-        LogClient log = lookups.log();
+        EngineLog log = lookups.log();
         String topic = gap.partition().topic();
         if (gap.load().isEmpty()) {
             var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
@@ -68,7 +68,7 @@ public final class LiveReaders {
     }
 
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */
-    private List<Supplier<KeyIndex>> keysIn(TopicPartition input, LogClient log) {
+    private List<Supplier<KeyIndex>> keysIn(TopicPartition input, EngineLog log) {
         return readers.tablesKeyedBy(input.topic(), stores).stream()
                 .filter(name ->
                         tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
@@ -82,7 +82,7 @@ public final class LiveReaders {
     }
 
     /** Returns the offset from which records replace rows that no restore has handed to the task. */
-    private long firstUnsupplied(OffsetGap.Load load, int partition, LogClient log) {
+    private long firstUnsupplied(OffsetGap.Load load, int partition, EngineLog log) {
         var offset = new LongAccumulator(Math::max, load.endOffset());
         StateDescription edits = stores.get(RowEdits.storeOf(load.store()));
         if (edits != null && !edits.isOrphaned()) {

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.OffsetGap;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * <ul>
  * <li>Retention moves the start offset. Compaction does not, and leaves offsets without a record. So do transactions, whose markers
- * a consumer cannot see. The log {@linkplain io.streamwright.log.LogTopics#intactEndOffset tells the two apart}, or else each gap is suspect.
+ * a consumer cannot see. The log {@linkplain io.streamwright.log.client.LogAdmin#intactEndOffset tells the two apart}, or else each gap is suspect.
  * <li>The cleaner compacts a prefix, and leaves each key in it once. So it has not passed a record whose key also occurs before.
  * <li>It removes a record only for a later one in that prefix, which costs a table nothing.
  * <li>It removes a tombstone after the key's older records, and {@code delete.retention.ms} after it first kept it (KIP-534). So a
@@ -102,7 +102,7 @@ public final class RetainedInput {
     }
 
     /** Looks up the bounds of existing partitions, and returns them in order. */
-    public static List<RetainedInput> from(LogClient log, Map<TopicPartition, Long> offsets) {
+    public static List<RetainedInput> from(EngineLog log, Map<TopicPartition, Long> offsets) {
         if (offsets.isEmpty()) {
             return List.of();
         }
@@ -113,13 +113,13 @@ public final class RetainedInput {
                 .toList();
     }
 
-    public static RetainedInput at(LogClient log, TopicPartition partition, long offset) {
+    public static RetainedInput at(EngineLog log, TopicPartition partition, long offset) {
         return from(log, Map.of(partition, offset)).getFirst();
     }
 
     /** Returns what stores miss if they read from some offsets on. Partitions with the same loss give one. */
     public static List<InputLoss> losses(
-            LogClient log, Map<TopicPartition, Long> offsets, InputReaders readers, State state) {
+            EngineLog log, Map<TopicPartition, Long> offsets, InputReaders readers, State state) {
         return from(log, Maps.filterKeys(offsets, input -> readers.uses().containsRow(input.topic()))).stream()
                 .flatMap(input -> input.lossesOf(readers, state).stream())
                 .distinct()

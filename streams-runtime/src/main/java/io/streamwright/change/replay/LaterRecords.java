@@ -11,10 +11,10 @@ import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.Origin;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.SinkTopic;
 import java.util.Arrays;
 import java.util.Collection;
@@ -37,13 +37,13 @@ import org.apache.kafka.common.utils.Bytes;
  * <p>Blocks. Confined to one thread.
  */
 public final class LaterRecords {
-    private final LogClient log;
+    private final EngineLog log;
     private final Map<HashCode, ReplayState> objections = new HashMap<>();
 
     /** Read only if a topic has several partitions. */
     private final Supplier<List<GrownInput>> rescales;
 
-    private LaterRecords(LogClient log, String applicationId) {
+    private LaterRecords(EngineLog log, String applicationId) {
         this.log = log;
         this.rescales = Suppliers.memoize(() -> new DeploymentTopic(log, applicationId)
                 .readIfAllowed().events().grownInputs().stream()
@@ -53,7 +53,7 @@ public final class LaterRecords {
 
     /** Returns the ids of the records that must not become rows, each with the reason. */
     public static Map<HashCode, ReplayState> objectionsTo(
-            Collection<Replay> replays, LogClient log, String applicationId) {
+            Collection<Replay> replays, EngineLog log, String applicationId) {
         var search = new LaterRecords(log, applicationId);
         replays.stream()
                 .filter(replay -> replay.record().key() != null)
@@ -189,7 +189,7 @@ public final class LaterRecords {
                 || record.timestamp() >= replay.record().timestamp();
     }
 
-    private static boolean isOfPresentTopic(GrownInput grown, LogTopics topics) {
+    private static boolean isOfPresentTopic(GrownInput grown, LogAdmin topics) {
         return topics.names().contains(grown.topic())
                 && Origin.mayBeSame(
                         grown.topicId(),

@@ -9,8 +9,8 @@ import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.Blueprint;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class ReplayFeed {
     final ReplayTopic topic;
     final Fills fills;
     private final Blueprint topology;
-    private final LogClient log;
+    private final EngineLog log;
     private final Executor background;
     private final Executor searches;
     private final Supplier<RowPaths> paths;
@@ -73,7 +73,7 @@ public final class ReplayFeed {
      */
     record Batch(List<Replay> replays, OptionalLong awaitedOffset) {}
 
-    public ReplayFeed(Blueprint topology, Fills fills, StreamsConfig config, LogClient log, Executor background) {
+    public ReplayFeed(Blueprint topology, Fills fills, StreamsConfig config, EngineLog log, Executor background) {
         this.topic = new ReplayTopic(config.applicationId());
         this.topology = topology;
         this.log = log;
@@ -224,7 +224,7 @@ public final class ReplayFeed {
     }
 
     /** Runs a search of the log in the background. One runs at a time, since each has a consumer. */
-    public <T> CompletableFuture<T> lookUp(Function<LogClient, T> search) {
+    public <T> CompletableFuture<T> lookUp(Function<EngineLog, T> search) {
         return BoundedLookup.send(searches, () -> search.apply(log));
     }
 }

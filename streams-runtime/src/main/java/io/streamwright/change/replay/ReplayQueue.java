@@ -2,8 +2,8 @@ package io.streamwright.change.replay;
 
 import com.google.common.collect.Maps;
 import com.google.common.hash.HashCode;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ public final class ReplayQueue {
     private static final long TAKEN = Long.MAX_VALUE - 1;
 
     private final ReplayTopic topic;
-    private final LogClient log;
+    private final EngineLog log;
     private final Map<TopicPartition, Input> inputs = new HashMap<>();
     private final List<Input> inputsByNumber = new ArrayList<>();
 
@@ -36,7 +36,7 @@ public final class ReplayQueue {
     private long size;
     private long position;
 
-    public ReplayQueue(ReplayTopic topic, LogClient log) {
+    public ReplayQueue(ReplayTopic topic, EngineLog log) {
         this.topic = topic;
         this.log = log;
     }

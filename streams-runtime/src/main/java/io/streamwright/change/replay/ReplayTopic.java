@@ -7,9 +7,9 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.streamwright.assign.Subscription;
 import io.streamwright.bytes.FieldBytes;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
@@ -68,7 +68,7 @@ public record ReplayTopic(String applicationId) {
 
     /** Reads the state of each replay below an offset, and returns a lookup by id. */
     @SuppressWarnings("EnumOrdinal") // they are not stored
-    public Function<HashCode, Optional<ReplayState>> states(LogClient log, long endOffset) {
+    public Function<HashCode, Optional<ReplayState>> states(EngineLog log, long endOffset) {
         var states = new DigestTable();
         CommittedScan.scan(log, partition(), endOffset, entry -> {
             states.put(idOf(entry), stateOf(entry).ordinal());

@@ -1,8 +1,8 @@
 package io.streamwright.change.shadow;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ public record Copies(ShadowTopics names, TopicCreation creation) {
     /** Creates the copy of an output unless it exists. Returns false if neither exists. */
     public boolean create(String output) {
         names.checkLength(output);
-        LogTopics topics = creation.topics();
+        LogAdmin topics = creation.topics();
         String copy = names.copyOf(output);
         if (!topics.partitionCounts(Set.of(copy)).isEmpty()) {
             return true;

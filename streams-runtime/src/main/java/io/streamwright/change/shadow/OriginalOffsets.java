@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
@@ -46,7 +46,7 @@ public final class OriginalOffsets implements SteppedLoop {
 
     private static final long WARNING_INTERVAL_MS = 60_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String original;
     private final String shadow;
     private final Predicate<String> isLimited;
@@ -72,7 +72,7 @@ public final class OriginalOffsets implements SteppedLoop {
     private long warnAtMs = AT_ONCE;
 
     OriginalOffsets(
-            LogTopics topics,
+            LogAdmin topics,
             String original,
             String shadow,
             Predicate<String> isLimited,

@@ -2,7 +2,7 @@ package io.streamwright.change.shadow;
 
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.ImageFollower;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ final class RetirementWatch implements ImageFollower.Listener {
     private boolean hasEnded;
 
     /** Takes the receiver of a sentence that names the successor. */
-    RetirementWatch(LogClient log, String original, String shadow, Clock clock, Consumer<String> onRetired) {
+    RetirementWatch(EngineLog log, String original, String shadow, Clock clock, Consumer<String> onRetired) {
         this.shadow = shadow;
         this.onRetired = onRetired;
         this.movedMs = clock.monotonicMs();

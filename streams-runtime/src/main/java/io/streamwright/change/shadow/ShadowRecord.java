@@ -11,12 +11,12 @@ import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     }
 
     /** Returns empty if the application was never started or restored as a shadow. */
-    public static Optional<ShadowRecord> read(LogClient log, ShadowTopics names) {
+    public static Optional<ShadowRecord> read(EngineLog log, ShadowTopics names) {
         var partition = new TopicPartition(names.mark(), 0);
         List<byte[]> values = new ArrayList<>();
         if (!log.topics().partitionCounts(Set.of(names.mark())).isEmpty()) {
@@ -66,7 +66,7 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     }
 
     /** Returns the record of the application that a command names as a shadow. */
-    public static ShadowRecord require(LogClient log, ShadowTopics names) {
+    public static ShadowRecord require(EngineLog log, ShadowTopics names) {
         return read(log, names)
                 .filter(ShadowRecord::hasStarted)
                 .orElseThrow(

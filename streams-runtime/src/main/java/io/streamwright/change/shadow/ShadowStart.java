@@ -23,13 +23,13 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.TransactionApi;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
@@ -69,8 +69,8 @@ public final class ShadowStart {
 
     private final Blueprint topology;
     private final StreamsConfig config;
-    private final LogClient log;
-    private final LogTopics topics;
+    private final EngineLog log;
+    private final LogAdmin topics;
     private final ShadowTopics names;
     private final String original;
     private final Copies copies;
@@ -79,7 +79,7 @@ public final class ShadowStart {
     private final Set<String> outputs;
 
     /** Takes a topology that {@link ShadowTopology} has adapted. */
-    public ShadowStart(Blueprint topology, StreamsConfig config, LogClient log) {
+    public ShadowStart(Blueprint topology, StreamsConfig config, EngineLog log) {
         this.topology = topology;
         this.config = config;
         this.log = log;

@@ -1,15 +1,6 @@
 package io.streamwright.log.client;
 
 import io.streamwright.ClientInstanceIds;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.InstanceIds;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +12,9 @@ import org.apache.kafka.common.metrics.Metrics;
 
 /**
  * The answers that hold for every client of a log without brokers. It has no Kafka clients, its calls return at once, and each group has one
- * member. A wrapper that may hold Kafka must implement {@link LogClient} itself.
+ * member. A wrapper that may hold Kafka must implement {@link EngineLog} itself.
  */
-public interface BrokerlessClient extends LogClient {
+public interface BrokerlessClient extends EngineLog {
     @Override
     default LogReader openReader(ReaderOptions options, boolean isBounded) {
         return openReader(options);
@@ -55,7 +46,7 @@ public interface BrokerlessClient extends LogClient {
     }
 
     @Override
-    default LogClient forBookkeeping() {
+    default EngineLog forBookkeeping() {
         return this;
     }
 

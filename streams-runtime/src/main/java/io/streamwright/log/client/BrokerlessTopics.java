@@ -1,7 +1,5 @@
 package io.streamwright.log.client;
 
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import java.time.Duration;
 import java.util.Collection;
@@ -21,9 +19,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * The answers that hold for every log without brokers. It has no ACLs, quotas, replicas or wall-clock retention, its partitions are always
- * available, and it skips no marker. A wrapper that may hold Kafka must implement {@link LogTopics} itself.
+ * available, and it skips no marker. A wrapper that may hold Kafka must implement {@link LogAdmin} itself.
  */
-public interface BrokerlessTopics extends LogTopics {
+public interface BrokerlessTopics extends LogAdmin {
     @Override
     default boolean areMadeByOthers() {
         return false;

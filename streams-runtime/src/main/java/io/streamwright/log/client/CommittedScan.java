@@ -1,10 +1,6 @@
 package io.streamwright.log.client;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,13 +23,13 @@ public final class CommittedScan {
      * @return whether {@code endOffset} was reached
      * @throws TimeoutException if the position does not advance for a minute
      */
-    public static boolean scan(LogClient log, TopicPartition partition, long endOffset, Predicate<LogRecord> visitor) {
+    public static boolean scan(EngineLog log, TopicPartition partition, long endOffset, Predicate<LogRecord> visitor) {
         return scan(log, partition, 0, endOffset, visitor);
     }
 
     /** Like the other {@code scan}, but skips the records before {@code fromOffset}. */
     public static boolean scan(
-            LogClient log, TopicPartition partition, long fromOffset, long endOffset, Predicate<LogRecord> visitor) {
+            EngineLog log, TopicPartition partition, long fromOffset, long endOffset, Predicate<LogRecord> visitor) {
         Set<TopicPartition> partitions = Set.of(partition);
         long startOffset = endOffset <= fromOffset
                 ? fromOffset

@@ -4,9 +4,6 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,11 +25,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /**
  * Looks up offsets and topic properties for an event loop, which must not wait for the log.
  *
- * <p>The requests run on {@link LogClient#blockingCalls}, so on the embedded log every result is complete on return.
+ * <p>The requests run on {@link EngineLog#blockingCalls}, so on the embedded log every result is complete on return.
  * Lookups of the same kind share requests, and a partition without a leader delays only its own results. Thread-safe.
  */
 public final class PartitionLookups {
-    private final LogClient log;
+    private final EngineLog log;
     private final BatchedLookup<Uuid> topicIds;
     private final BatchedLookup<Optional<String>> clusterIds;
     private final BatchedLookup<Integer> partitionCounts;
@@ -45,12 +42,12 @@ public final class PartitionLookups {
     private final Map<String, BatchedLookup<OffsetAndMetadata>> lastCommittedByGroup = new ConcurrentHashMap<>();
     private final Map<String, BatchedLookup<OffsetAndMetadata>> stableCommittedByGroup = new ConcurrentHashMap<>();
 
-    public PartitionLookups(LogClient log) {
+    public PartitionLookups(EngineLog log) {
         this(log, _ -> Uuid.ZERO_UUID);
     }
 
     /** Creates lookups that get the ids of topics from a function if the log has none. The function may block. */
-    public PartitionLookups(LogClient log, Function<String, Uuid> substituteIds) {
+    public PartitionLookups(EngineLog log, Function<String, Uuid> substituteIds) {
         this.log = log;
         this.topicIds = ofTopic(topic -> {
             Uuid id = log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID);
@@ -83,7 +80,7 @@ public final class PartitionLookups {
         return only(topicIds.get(Set.of(partition)));
     }
 
-    /** Looks up {@link LogClient#clusterId}. */
+    /** Looks up {@link EngineLog#clusterId}. */
     public CompletableFuture<Optional<String>> clusterId() {
         return only(clusterIds.get(Set.of(new TopicPartition("any", 0))));
     }
@@ -118,12 +115,12 @@ public final class PartitionLookups {
                 .get(partitions);
     }
 
-    /** Looks up end offsets after {@link LogTopics#forgetStaleBrokers}. */
+    /** Looks up end offsets after {@link LogAdmin#forgetStaleBrokers}. */
     public CompletableFuture<Map<TopicPartition, Long>> confirmedEndOffsets(Collection<TopicPartition> partitions) {
         return confirmedEnds.get(partitions);
     }
 
-    /** Looks up {@link LogTopics#refutesOutOfRange}. */
+    /** Looks up {@link LogAdmin#refutesOutOfRange}. */
     public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset) {
         return log.topics().refutesOutOfRange(partition, offset, log.blockingCalls());
     }
@@ -178,11 +175,11 @@ public final class PartitionLookups {
     }
 
     /**
-     * Requests offsets on the calling thread, as {@link LogTopics#requestOffsets} does. A topic that is missing or denied
+     * Requests offsets on the calling thread, as {@link LogAdmin#requestOffsets} does. A topic that is missing or denied
      * fails only its own results.
      */
     public static Map<TopicPartition, CompletableFuture<Long>> request(
-            LogTopics topics, Collection<TopicPartition> partitions, OffsetQuery query) {
+            LogAdmin topics, Collection<TopicPartition> partitions, OffsetQuery query) {
         try {
             return topics.requestOffsets(partitions, query);
         } catch (UnknownTopicOrPartitionException | AuthorizationException e) {

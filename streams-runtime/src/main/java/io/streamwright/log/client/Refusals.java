@@ -1,7 +1,5 @@
 package io.streamwright.log.client;
 
-import io.streamwright.log.LogErrors;
-import io.streamwright.log.LogTopics;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -40,7 +38,7 @@ public final class Refusals {
     }
 
     /** Returns those of the operations that the ACLs of an existing topic are known to deny. */
-    public static List<AclOperation> denied(LogTopics topics, String topic, AclOperation... operations) {
+    public static List<AclOperation> denied(LogAdmin topics, String topic, AclOperation... operations) {
         return topics.authorizedOperations(ResourceType.TOPIC, topic).stream()
                 .flatMap(allowed -> Stream.of(operations).filter(operation -> !allowed.contains(operation)))
                 .toList();

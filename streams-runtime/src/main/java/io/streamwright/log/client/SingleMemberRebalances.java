@@ -1,9 +1,5 @@
 package io.streamwright.log.client;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.MemberOptions;
 import java.util.Map;
 
 /**
@@ -11,7 +7,7 @@ import java.util.Map;
  *
  * <p>Thread-safe: rebalances are serialized.
  *
- * @see LogClient#join(MemberOptions, GroupParticipant)
+ * @see EngineLog#join(MemberOptions, GroupParticipant)
  */
 final class SingleMemberRebalances implements GroupMembership {
     private final GroupMembership member;

@@ -7,7 +7,6 @@ import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.SEGMENT_BYTES_CONFIG;
 
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
  *
  * @param common the user's {@code topic.} settings, without the prefix
  */
-public record TopicCreation(LogTopics topics, Map<String, String> common) {
+public record TopicCreation(LogAdmin topics, Map<String, String> common) {
     /** The {@code delete.retention.ms} of a topic that is to keep its tombstones and records as long as the cluster allows. */
     public static final String LONGEST_RETENTION_MS =
             Long.toString(ChronoUnit.CENTURIES.getDuration().toMillis());

@@ -4,11 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,20 +16,20 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a few of the oldest and the newest records of a topic, on {@link LogClient#blockingCalls}. Thread-safe. */
+/** Reads a few of the oldest and the newest records of a topic, on {@link EngineLog#blockingCalls}. Thread-safe. */
 public final class TopicSamples {
     private static final int RECORDS_AT_EACH_END = 20;
     private static final long BYTES_AT_EACH_END = HeapShare.POLL.bytes();
     private static final int MAX_EMPTY_POLLS = 10;
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
-    private final LogClient log;
+    private final EngineLog log;
     private final ReaderOptions options;
 
     // Guarded by this.
     private final Map<String, CompletableFuture<ListMultimap<TopicPartition, LogRecord>>> latest = new HashMap<>();
 
-    public TopicSamples(LogClient log, ReaderOptions.Purpose purpose) {
+    public TopicSamples(EngineLog log, ReaderOptions.Purpose purpose) {
         this.log = log;
         this.options = ReaderOptions.DEFAULT.with(purpose);
     }

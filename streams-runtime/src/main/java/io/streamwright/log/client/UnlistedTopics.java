@@ -1,6 +1,5 @@
 package io.streamwright.log.client;
 
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
@@ -11,7 +10,7 @@ public final class UnlistedTopics {
     private UnlistedTopics() {}
 
     /** Returns whether a topic exists although a broker did not know it. The controller tells only a user who may create it. */
-    public static boolean exists(LogTopics topics, String topic) {
+    public static boolean exists(LogAdmin topics, String topic) {
         try {
             if (topics.areMadeByOthers()) {
                 topics.checkCreation(new TopicSpec(topic, 1, Map.of()));

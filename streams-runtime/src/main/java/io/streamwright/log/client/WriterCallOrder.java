@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the order of calls that {@link io.streamwright.log.TransactionalWriter} specifies.
+ * Enforces the order of calls that {@link io.streamwright.log.client.TransactionalWriter} specifies.
  *
  * <p>Each transaction is confined to one thread; another thread may begin the next. Any thread may close.
  *

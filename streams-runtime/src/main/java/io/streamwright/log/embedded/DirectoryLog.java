@@ -1,10 +1,10 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.TransactionListing;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.TransactionListing;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
@@ -61,7 +61,7 @@ record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog
     }
 
     @Override
-    public LogClient client(Runnable onClose) {
+    public EngineLog client(Runnable onClose) {
         return new EmbeddedLogClient(log, onClose, gauges);
     }
 

@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.cleaner.CleanerLimits;
 import io.streamwright.log.embedded.cleaner.LogCleaner;
 import io.streamwright.log.embedded.coordinator.InitRequest;
@@ -128,7 +128,7 @@ public final class EmbeddedLog implements AutoCloseable {
     }
 
     /** Returns a new client; closing it leaves the log open. */
-    public LogClient client() {
+    public EngineLog client() {
         return new EmbeddedLogClient(this, () -> {});
     }
 

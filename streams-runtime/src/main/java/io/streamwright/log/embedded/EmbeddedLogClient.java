@@ -1,15 +1,15 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionListing;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.BrokerlessClient;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionListing;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.LeaveGroup;
 import io.streamwright.log.embedded.group.GroupMember;
@@ -42,7 +42,7 @@ final class EmbeddedLogClient implements BrokerlessClient {
     }
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         checkOpen();
         return new EmbeddedTopics(log);
     }

@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
@@ -51,7 +51,7 @@ public final class EmbeddedLogProvider implements LogProvider {
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         EmbeddedLogSettings settings = EmbeddedLogSettings.of(config);
         if (address.startsWith(MEMORY_PREFIX)) {
             String name = address.substring(MEMORY_PREFIX.length());

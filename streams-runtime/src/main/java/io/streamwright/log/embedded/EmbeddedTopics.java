@@ -1,11 +1,11 @@
 package io.streamwright.log.embedded;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
 import io.streamwright.log.client.BrokerlessTopics;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.TopicOperations;
 import io.streamwright.log.embedded.read.CommittedReader;

@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.embedded.execution.AddOffsets;
 import io.streamwright.log.embedded.execution.AppendBatch;

@@ -2,7 +2,7 @@ package io.streamwright.log.embedded;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -31,7 +31,7 @@ final class OpenLogs<T> {
      * @param create creates the log if it has no client yet
      * @param connect creates the client, which must run the given action when it is closed; may block
      */
-    LogClient client(String name, Supplier<T> create, BiFunction<T, Runnable, LogClient> connect) {
+    EngineLog client(String name, Supplier<T> create, BiFunction<T, Runnable, EngineLog> connect) {
         T log = acquire(name, create);
         try {
             return connect.apply(log, () -> release(name, log));

@@ -53,7 +53,7 @@ record AuthorizedOperations(Admin admin, NewTopics newTopics) {
                 .thenApply(names -> names.contains(topic));
     }
 
-    /** Implements {@link io.streamwright.log.LogTopics#authorizedOperations}. */
+    /** Implements {@link io.streamwright.log.client.LogAdmin#authorizedOperations}. */
     Optional<Set<AclOperation>> of(ResourceType type, String name) {
         try {
             return switch (type) {

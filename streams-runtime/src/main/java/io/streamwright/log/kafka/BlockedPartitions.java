@@ -3,7 +3,7 @@ package io.streamwright.log.kafka;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -78,7 +78,7 @@ final class BlockedPartitions {
         }
     }
 
-    /** Implements {@link io.streamwright.log.LogTopics#skippedMarkers}. What may be another producer's doing is only logged. */
+    /** Implements {@link io.streamwright.log.client.LogAdmin#skippedMarkers}. What may be another producer's doing is only logged. */
     Map<TopicPartition, String> report() {
         measure();
         Map<TopicPartition, String> report = new HashMap<>();

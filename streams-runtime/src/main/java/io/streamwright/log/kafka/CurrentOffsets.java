@@ -56,7 +56,7 @@ final class CurrentOffsets {
         offsets.forEach((partition, offset) -> lastCommits.put(partition, new Commit(offset, member)));
     }
 
-    /** Implements {@link io.streamwright.log.GroupMembership#confirmOffsets}. */
+    /** Implements {@link io.streamwright.log.client.GroupMembership#confirmOffsets}. */
     void confirm(
             Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read, ConsumerGroupMetadata member) {
         Set<TopicPartition> earlier = new HashSet<>();

@@ -46,7 +46,7 @@ final class Doubts {
         return doubt != null && !doubt.awaited.isEmpty();
     }
 
-    /** Implements {@link io.streamwright.log.GroupCommitSupport#inDoubt}. */
+    /** Implements {@link io.streamwright.log.client.GroupCommitSupport#inDoubt}. */
     Set<TopicPartition> partitionsOf(String id) {
         Doubt doubt = byId.get(id);
         return doubt == null ? Set.of() : doubt.partitions;

@@ -1,6 +1,6 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.client.GroupParticipant;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

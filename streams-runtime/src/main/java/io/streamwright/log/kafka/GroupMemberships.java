@@ -1,11 +1,11 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.Strictness;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.MemberOptions;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
+import io.streamwright.settings.Strictness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

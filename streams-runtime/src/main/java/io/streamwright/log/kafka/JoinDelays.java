@@ -24,7 +24,7 @@ final class JoinDelays {
         this.limit = limit;
     }
 
-    /** See {@link io.streamwright.log.GroupMembership#delayRebalance}. */
+    /** See {@link io.streamwright.log.client.GroupMembership#delayRebalance}. */
     synchronized Optional<Runnable> delay() {
         if (hasJoined) {
             return Optional.empty();

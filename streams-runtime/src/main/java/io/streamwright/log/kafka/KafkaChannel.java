@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.KafkaClientSupplier;
-import io.streamwright.log.Peers;
+import io.streamwright.log.client.Peers;
 import io.streamwright.loop.LastSteps;
 import java.nio.ByteBuffer;
 import java.time.Duration;

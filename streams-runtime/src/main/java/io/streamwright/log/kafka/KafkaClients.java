@@ -5,10 +5,10 @@ import static org.apache.kafka.clients.CommonClientConfigs.CLIENT_ID_CONFIG;
 import static org.apache.kafka.clients.CommonClientConfigs.RETRIES_CONFIG;
 
 import com.google.common.base.Splitter;
-import io.streamwright.ClassLoading;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.kafka.access.LoadedKeyStores;
 import io.streamwright.loop.Clock;
+import io.streamwright.settings.ClassLoading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.errors.ProducerUnusableException;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Pause;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
- * Translates Kafka client exceptions to those that {@code LogClient} specifies: unwraps them, and makes failures
+ * Translates Kafka client exceptions to those that {@code EngineLog} specifies: unwraps them, and makes failures
  * abortable once the producer has exhausted its retries.
  */
 final class KafkaFailures {

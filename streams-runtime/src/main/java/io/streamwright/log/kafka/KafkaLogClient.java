@@ -4,19 +4,19 @@ import com.google.common.base.Suppliers;
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.CompressorSize;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.InstanceIds;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CompressorSize;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.InstanceIds;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.BlockingCalls;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class KafkaLogClient implements LogClient {
+final class KafkaLogClient implements EngineLog {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaLogClient.class);
     private static final long PRODUCER_CLOSE_LIMIT_MS = 5_000;
 
@@ -129,7 +129,7 @@ final class KafkaLogClient implements LogClient {
     }
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         checkOpen();
         return topics;
     }
@@ -378,7 +378,7 @@ final class KafkaLogClient implements LogClient {
     }
 
     @Override
-    public LogClient forBookkeeping() {
+    public EngineLog forBookkeeping() {
         return this;
     }
 

@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -22,7 +22,7 @@ public final class KafkaLogProvider implements LogProvider {
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         return KafkaLogClient.open(new KafkaLogSettings(address, config), Clock.system());
     }
 }

@@ -6,11 +6,11 @@ import static io.streamwright.StreamsConfig.RESTORE_CONSUMER_PREFIX;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Ints;
-import io.streamwright.KafkaClientSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.WriterOptions;
+import io.streamwright.settings.KafkaClientSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

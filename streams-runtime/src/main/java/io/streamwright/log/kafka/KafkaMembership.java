@@ -1,14 +1,14 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.KafkaClientSupplier;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.Peers;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.MemberExpelledException;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.Peers;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.loop.Pause;
+import io.streamwright.settings.ClassLoading;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.KafkaClientSupplier;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Peers;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.Peers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -7,12 +7,12 @@ import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.Refusals;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.Clock;
@@ -110,7 +110,7 @@ record KafkaTopics(
         Function<Duration, Producer<byte[], byte[]>> producers,
         Clock clock,
         MutationQuota quota)
-        implements LogTopics {
+        implements LogAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaTopics.class);
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
     private static final Duration CONFIG_PROPAGATION_LIMIT = Duration.ofSeconds(3);

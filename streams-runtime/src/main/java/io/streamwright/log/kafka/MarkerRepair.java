@@ -44,7 +44,7 @@ record MarkerRepair(AdminRequests requests) {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerRepair.class);
     private static final String GUIDE = "docs/operate/kafka.md#skipped-markers";
 
-    /** Implements {@link io.streamwright.log.LogTopics#repairMarkers} for one partition. */
+    /** Implements {@link io.streamwright.log.client.LogAdmin#repairMarkers} for one partition. */
     boolean repair(TopicPartition partition, boolean abortsUnknown, Consumer<String> report) {
         boolean isComplete = true;
         for (Open open : find(partition)) {
@@ -58,7 +58,7 @@ record MarkerRepair(AdminRequests requests) {
         return isComplete;
     }
 
-    /** Implements {@link io.streamwright.log.LogTopics#endTransaction}. */
+    /** Implements {@link io.streamwright.log.client.LogAdmin#endTransaction}. */
     String end(TopicPartition partition, long firstOffset, boolean commits) {
         Open open = find(partition).stream()
                 .filter(each -> each.firstOffset() == firstOffset)

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link io.streamwright.log.GroupCommitSupport#markerSweep}.
+ * Implements {@link io.streamwright.log.client.GroupCommitSupport#markerSweep}.
  *
  * <p>A run takes at most two {@code ListOffsets} to each leader. Only a partition whose last stable offset has stayed behind its end
  * since the run before is asked for its transactions.

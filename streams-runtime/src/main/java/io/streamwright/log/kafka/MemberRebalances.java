@@ -1,6 +1,6 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.client.GroupParticipant;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -114,7 +114,7 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         endedGeneration = generation;
     }
 
-    /** See {@link io.streamwright.log.Peers#withdraw}. */
+    /** See {@link io.streamwright.log.client.Peers#withdraw}. */
     void stayOut(boolean out) {
         staysOut = out;
     }
@@ -143,7 +143,7 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         return wanted.get() > covered;
     }
 
-    /** See {@link io.streamwright.log.GroupMembership#delayRebalance}. */
+    /** See {@link io.streamwright.log.client.GroupMembership#delayRebalance}. */
     Optional<Runnable> delay() {
         return delays.delay();
     }
@@ -199,7 +199,7 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
                 || current.generationId() - last.generationId() > Math.max(1, joinAttempts);
     }
 
-    /** See {@link io.streamwright.log.GroupMembership#memberSince}. */
+    /** See {@link io.streamwright.log.client.GroupMembership#memberSince}. */
     int memberSince() {
         return memberSince;
     }

@@ -6,7 +6,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.log.kafka.PartitionLeaders.Responses;
 import java.time.Duration;
 import java.util.HashMap;

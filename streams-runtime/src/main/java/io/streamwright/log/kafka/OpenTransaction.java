@@ -1,6 +1,6 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;

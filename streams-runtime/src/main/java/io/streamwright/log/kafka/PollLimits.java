@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions;
 import java.util.OptionalInt;
 
 /**

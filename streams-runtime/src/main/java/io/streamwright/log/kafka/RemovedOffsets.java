@@ -27,7 +27,7 @@ final class RemovedOffsets {
 
     private RemovedOffsets() {}
 
-    /** Implements {@link io.streamwright.log.LogTopics#intactEndOffset}. */
+    /** Implements {@link io.streamwright.log.client.LogAdmin#intactEndOffset}. */
     static OptionalLong findFirst(Batches source, long startOffset, long endOffset) {
         try {
             return OptionalLong.of(search(source, startOffset, endOffset));

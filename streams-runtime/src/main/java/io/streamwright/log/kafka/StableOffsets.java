@@ -2,7 +2,7 @@ package io.streamwright.log.kafka;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.streamwright.log.kafka;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.Payload;
 import java.time.Duration;
 import java.util.ArrayList;

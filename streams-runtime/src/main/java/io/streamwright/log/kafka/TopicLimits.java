@@ -1,8 +1,8 @@
 package io.streamwright.log.kafka;
 
 import com.google.common.collect.Sets;
-import io.streamwright.log.WriterLoad;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -1,7 +1,7 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.Refusals;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;

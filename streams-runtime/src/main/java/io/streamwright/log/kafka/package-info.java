@@ -1,5 +1,5 @@
 /**
- * Internal: implements {@link io.streamwright.log.LogClient} with Apache Kafka's clients.
+ * Internal: implements {@link io.streamwright.log.client.EngineLog} with Apache Kafka's clients.
  *
  * <p>No other package uses a producer, consumer or admin client. {@link io.streamwright.log.kafka.KafkaFailures}
  * translates their exceptions.

@@ -1,7 +1,7 @@
 package io.streamwright.reset.start;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.StartingPoint;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Resolves a {@link StartingPoint} to offsets. */
-public record Offsets(LogClient log, String groupId) {
+public record Offsets(EngineLog log, String groupId) {
     /** Returns each partition's new offset, clamped between its start offset and its last stable offset. */
     public Map<TopicPartition, Long> of(StartingPoint point, Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = log.topics().startOffsets(partitions);

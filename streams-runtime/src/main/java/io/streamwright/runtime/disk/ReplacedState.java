@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Causes;
 import io.streamwright.store.rocksdb.ClosedDatabase;
 import io.streamwright.store.rocksdb.ClosedDatabase.Changelog;
@@ -29,7 +29,7 @@ public final class ReplacedState {
     private ReplacedState() {}
 
     /** Checks the stores of all tasks in a directory. Call it before any of them opens. */
-    public static void delete(StateDirectory directory, LogClient log, String applicationId) {
+    public static void delete(StateDirectory directory, EngineLog log, String applicationId) {
         Map<ClosedDatabase, Map<String, Changelog>> found = new HashMap<>();
         warningOfFailure(() -> directory
                 .tasks()
@@ -60,7 +60,7 @@ public final class ReplacedState {
     }
 
     /** A topic that is not listed may only be hidden, so it counts only if another shows that a command has run. */
-    private static Set<Changelog> replacedOf(Set<Changelog> all, LogClient log, String applicationId) {
+    private static Set<Changelog> replacedOf(Set<Changelog> all, EngineLog log, String applicationId) {
         Set<String> listed = all.stream()
                 .map(Changelog::topic)
                 .filter(log.topics().names()::contains)

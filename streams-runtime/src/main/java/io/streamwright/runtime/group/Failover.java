@@ -1,9 +1,9 @@
 package io.streamwright.runtime.group;
 
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.Peers;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.Peers;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.SteppedLoop;

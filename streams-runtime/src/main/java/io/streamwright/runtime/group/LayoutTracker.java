@@ -2,8 +2,6 @@ package io.streamwright.runtime.group;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.Dialect;
-import io.streamwright.Strictness;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.PartitionChanges;
 import io.streamwright.assign.Subscription;
@@ -11,8 +9,10 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.Strictness;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class LayoutTracker {
     private static final Logger LOG = LoggerFactory.getLogger(LayoutTracker.class);
 
     private final Subscription subscription;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Strictness strictness;
     private final Function<TopicCatalog, TaskLayout> resolver;
     private final Consumer<List<TaskSpec>> onChange;
@@ -68,7 +68,7 @@ public final class LayoutTracker {
      */
     public LayoutTracker(
             Subscription subscription,
-            LogTopics topics,
+            LogAdmin topics,
             Function<TopicCatalog, TaskLayout> resolver,
             Consumer<List<TaskSpec>> onChange,
             Strictness strictness) {

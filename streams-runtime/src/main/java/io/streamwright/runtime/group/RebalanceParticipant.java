@@ -9,7 +9,7 @@ import io.streamwright.assign.MemberState;
 import io.streamwright.assign.PartitionOwners;
 import io.streamwright.assign.Readiness;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.client.GroupParticipant;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;

@@ -4,11 +4,11 @@ import static io.streamwright.log.client.PartitionLookups.all;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
 import java.util.Collection;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * wrote it also committed offsets. A changelog partition that does not respond is left to its task, which cannot open
  * without it anyway.
  */
-public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory history) {
+public record ExpiredOffsetsCheck(EngineLog log, String groupId, OffsetHistory history) {
     private static final long CHANGELOG_WAIT_MS = 2_000;
 
     /**

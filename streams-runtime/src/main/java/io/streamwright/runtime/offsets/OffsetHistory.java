@@ -2,9 +2,9 @@ package io.streamwright.runtime.offsets;
 
 import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.loop.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ public final class OffsetHistory {
     private static final Pattern INTERNAL_INPUT = Pattern.compile("(?i).+-(repartition|subscription-.+-topic)");
     private static final long SAVE_INTERVAL_MS = 60_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String groupId;
     private final Path directory;
     private final Clock clock;
@@ -72,7 +72,7 @@ public final class OffsetHistory {
      * Loads the previously seen committed offsets from the history file in {@code directory}, if it exists. On a log
      * whose offsets never expire, no file is read or written.
      */
-    public OffsetHistory(LogClient log, String groupId, Path directory, Clock clock) {
+    public OffsetHistory(EngineLog log, String groupId, Path directory, Clock clock) {
         this.topics = log.topics();
         this.newTopicIds = new BoundedLookup<>(log.blockingCalls(), clock, this::lookUpId);
         this.inputChecks = new BoundedLookup<>(log.blockingCalls(), clock, this::checkInput);

@@ -1,9 +1,9 @@
 package io.streamwright.runtime.query;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.view.Catchup;
@@ -25,7 +25,7 @@ final class Freshness {
     private final Clock clock;
     private final Map<TaskView, Map<String, StandbyAge>> ages = new ConcurrentHashMap<>();
 
-    Freshness(StoreQueries stores, LogClient log, GroupMembership membership, Clock clock) {
+    Freshness(StoreQueries stores, EngineLog log, GroupMembership membership, Clock clock) {
         this.stores = stores;
         this.groupId = membership.groupId();
         this.lookups = new PartitionLookups(log);

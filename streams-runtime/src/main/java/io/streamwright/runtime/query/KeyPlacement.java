@@ -5,7 +5,7 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsRebalancingException;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.topology.Blueprint;

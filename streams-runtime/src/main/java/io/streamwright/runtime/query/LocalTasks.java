@@ -2,7 +2,7 @@ package io.streamwright.runtime.query;
 
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.TaskView;

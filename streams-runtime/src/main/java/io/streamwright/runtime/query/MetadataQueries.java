@@ -7,10 +7,10 @@ import io.streamwright.TaskMetadata;
 import io.streamwright.ThreadMetadata;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.ReaderOptions.Purpose;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.ReaderOptions.Purpose;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.HostInfo;
@@ -196,7 +196,7 @@ public record MetadataQueries(
      * Returns the changelog lag of the local active and standby stores, by store name and partition. Implements {@code
      * StreamsApp.allLocalStorePartitionLags}.
      */
-    public Map<String, Map<Integer, LagInfo>> lags(LogTopics topics) {
+    public Map<String, Map<Integer, LagInfo>> lags(LogAdmin topics) {
         Map<String, Map<Integer, LagInfo>> lags = new TreeMap<>();
         List<TaskSpec> all = Stream.concat(
                         tasks.active().orElse(List.of()).stream(), tasks.standbys().orElse(List.of()).stream())
@@ -245,7 +245,7 @@ public record MetadataQueries(
     }
 
     /** Returns the state, tasks and offsets of each worker thread, for {@code StreamsApp.metadataForLocalThreads}. */
-    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, LogClient log, String clientId) {
+    public Set<ThreadMetadata> workers(List<WorkerTasks> workers, EngineLog log, String clientId) {
         Set<TopicPartition> inputs = workers.stream()
                 .flatMap(worker -> worker.tasks().stream())
                 .flatMap(task -> task.inputs().keySet().stream())
@@ -279,7 +279,7 @@ public record MetadataQueries(
             WorkerTasks worker,
             Set<TaskMetadata> standbys,
             Map<TopicPartition, Long> ends,
-            LogClient log,
+            EngineLog log,
             String clientId) {
         Set<TaskMetadata> active = new HashSet<>();
         boolean ready = true;

@@ -1,8 +1,8 @@
 package io.streamwright.runtime.query;
 
 import io.streamwright.errors.StreamsRebalancingException;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;

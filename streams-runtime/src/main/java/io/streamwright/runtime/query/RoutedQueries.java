@@ -2,20 +2,20 @@ package io.streamwright.runtime.query;
 
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.streamwright.ClassLoading;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.UnknownStateStoreException;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import io.streamwright.query.RoutedStore;
-import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.settings.ClassLoading;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
@@ -77,7 +77,7 @@ public final class RoutedQueries implements AutoCloseable {
     }
 
     /** Must be called after the instance has joined its group, and before any task opens. */
-    public void joined(LogClient log, GroupMembership membership, String threadName) {
+    public void joined(EngineLog log, GroupMembership membership, String threadName) {
         if (!log.hasSharedGroups()) {
             return;
         }

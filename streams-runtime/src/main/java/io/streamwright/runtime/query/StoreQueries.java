@@ -1,8 +1,6 @@
 package io.streamwright.runtime.query;
 
-import io.streamwright.Dialect;
 import io.streamwright.StoreQueryParameters;
-import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.InvalidStateStorePartitionException;
@@ -19,6 +17,8 @@ import io.streamwright.query.QueryConfig;
 import io.streamwright.query.QueryResult;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.StateQueryResult;
+import io.streamwright.settings.Dialect;
+import io.streamwright.settings.Strictness;
 import io.streamwright.state.QueryableStoreType;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.topology.Blueprint;

@@ -8,7 +8,7 @@ import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
 import io.streamwright.control.ImageFollower;
 import io.streamwright.control.Requests;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
 import io.streamwright.runtime.ApplicationRole;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestFeed implements ImageFollower.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RequestFeed.class);
 
-    private final LogClient log;
+    private final EngineLog log;
     private final String applicationId;
     private final Set<String> internalTopics;
     private final MendFeed mends;
@@ -52,7 +52,7 @@ public final class RequestFeed implements ImageFollower.Listener {
      * @param onTakeOver runs when the instance of a shadow has written its last copy
      */
     public RequestFeed(
-            LogClient log,
+            EngineLog log,
             String applicationId,
             Set<String> internalTopics,
             MendFeed mends,

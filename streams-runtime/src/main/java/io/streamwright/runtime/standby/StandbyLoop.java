@@ -2,7 +2,7 @@ package io.streamwright.runtime.standby;
 
 import com.google.common.collect.Sets;
 import io.streamwright.errors.LockException;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
 import io.streamwright.processor.StandbyUpdateListener.SuspendReason;
@@ -51,7 +51,7 @@ final class StandbyLoop {
     // Volatile: set by the thread that closes the application.
     private volatile boolean closeRequested;
 
-    StandbyLoop(String name, LogClient log, StandbySupport support) {
+    StandbyLoop(String name, EngineLog log, StandbySupport support) {
         this.name = name;
         this.support = support;
         this.settings = support.settings();

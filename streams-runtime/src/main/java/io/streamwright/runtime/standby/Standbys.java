@@ -1,6 +1,6 @@
 package io.streamwright.runtime.standby;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import java.util.Set;
@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** This instance's standby tasks. Their thread starts when the first one is assigned. Thread-safe. */
 public final class Standbys {
     private final String name;
-    private final LogClient log;
+    private final EngineLog log;
     private final StandbySupport support;
     private @Nullable StandbyLoop loop;
     private boolean closed;
 
-    public Standbys(String name, LogClient log, StandbySupport support) {
+    public Standbys(String name, EngineLog log, StandbySupport support) {
         this.name = name;
         this.log = log;
         this.support = support;

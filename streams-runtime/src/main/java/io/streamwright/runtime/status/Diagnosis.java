@@ -7,7 +7,7 @@ import static io.streamwright.runtime.status.Wording.time;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.TaskReport.Input;

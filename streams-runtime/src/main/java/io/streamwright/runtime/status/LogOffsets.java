@@ -1,6 +1,6 @@
 package io.streamwright.runtime.status;
 
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.TransactionListing;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 package io.streamwright.runtime.status;
 
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.loop.Clock;
 import java.util.Collection;
 import java.util.Collections;
@@ -123,7 +123,7 @@ public final class LogProbe {
      *
      * @param positions the partitions to look up, each with the next offset that its reader needs
      */
-    void start(LogClient log, Map<TopicPartition, Long> positions) {
+    void start(EngineLog log, Map<TopicPartition, Long> positions) {
         synchronized (this) {
             lookingUp = true;
             if (waitingSinceMs == NOT_YET) {
@@ -133,7 +133,7 @@ public final class LogProbe {
         log.blockingCalls().execute(() -> lookUp(log, positions));
     }
 
-    private void lookUp(LogClient log, Map<TopicPartition, Long> positions) {
+    private void lookUp(EngineLog log, Map<TopicPartition, Long> positions) {
         boolean responded = true;
         try {
             Map<TopicPartition, Long> end = offsetsOf(log.topics(), positions.keySet(), OffsetQuery.END, takeWanted());
@@ -162,7 +162,7 @@ public final class LogProbe {
 
     /** Leaves out the partitions that are deleted or denied, so that the lag of the others stays known. */
     private Map<TopicPartition, Long> offsetsOf(
-            LogTopics topics,
+            LogAdmin topics,
             Collection<TopicPartition> partitions,
             OffsetQuery query,
             Map<TopicPartition, LongConsumer> forOthers) {
@@ -239,7 +239,7 @@ public final class LogProbe {
         return true;
     }
 
-    private void identify(LogTopics topics) {
+    private void identify(LogAdmin topics) {
         List<TransactionListing> listed = List.of();
         try {
             listed = topics.transactions();

@@ -1,6 +1,6 @@
 package io.streamwright.runtime.status;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +26,14 @@ final class MarkerProbe {
         return findings.stream().limit(MAX_NAMED).reduce((one, other) -> one + "; " + other);
     }
 
-    void startIfDue(LogClient log, Clock clock) {
+    void startIfDue(EngineLog log, Clock clock) {
         if (log.hasSharedGroups() && clock.monotonicMs() >= dueMs) {
             dueMs = Long.MAX_VALUE;
             log.blockingCalls().execute(() -> lookUp(log, clock));
         }
     }
 
-    private void lookUp(LogClient log, Clock clock) {
+    private void lookUp(EngineLog log, Clock clock) {
         try {
             List<String> found =
                     log.topics().skippedMarkers().values().stream().sorted().toList();

@@ -3,7 +3,7 @@ package io.streamwright.runtime.status;
 import com.google.common.collect.Sets;
 import io.streamwright.WaitingWindows;
 import io.streamwright.change.replay.ReplayFeed;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.AppProgress;
 import io.streamwright.task.TaskStatus;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record ProgressMeter(
         StatusBoard board,
-        LogClient log,
+        EngineLog log,
         IntSupplier tasks,
         BooleanSupplier isOutputHeldBack,
         UpstreamMonitor upstream,

@@ -2,7 +2,7 @@ package io.streamwright.runtime.status;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
@@ -27,7 +27,7 @@ public final class StatusLoop {
     private static final int TICKS_PER_SECOND = 4;
 
     private final StatusSources sources;
-    private final LogClient log;
+    private final EngineLog log;
     private final PeriodicSummary summary;
     private final Standstills standstills;
     private final Runnable everySecond;
@@ -42,7 +42,7 @@ public final class StatusLoop {
      *
      * @param everySecond other periodic work of the instance, which must not block
      */
-    public StatusLoop(StatusSources sources, LogClient log, long summaryIntervalMs, Runnable everySecond) {
+    public StatusLoop(StatusSources sources, EngineLog log, long summaryIntervalMs, Runnable everySecond) {
         this.everySecond = everySecond;
         this.sources = sources;
         this.log = log;

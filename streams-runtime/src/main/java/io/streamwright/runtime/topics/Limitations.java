@@ -10,8 +10,8 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
@@ -46,7 +46,7 @@ public final class Limitations {
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
     private final TopicCreation creation;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Set<String> visible;
     private final List<Limitation> off = new ArrayList<>();
     private final List<String> hazards = new ArrayList<>();

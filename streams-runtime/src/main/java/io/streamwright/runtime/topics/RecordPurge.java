@@ -1,6 +1,6 @@
 package io.streamwright.runtime.topics;
 
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ public final class RecordPurge {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPurge.class);
     private static final long WARNING_INTERVAL_MS = 3_600_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Executor calls;
     private final Set<String> repartitionTopics;
     private final Set<String> changelogs = new HashSet<>();
@@ -42,7 +42,7 @@ public final class RecordPurge {
      * @param calls runs the blocking delete requests
      * @param intervalMs the minimum time between purges
      */
-    public RecordPurge(LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs, long nowMs) {
+    public RecordPurge(LogAdmin topics, Executor calls, Set<String> repartitionTopics, long intervalMs, long nowMs) {
         this.topics = topics;
         this.calls = calls;
         this.repartitionTopics = repartitionTopics;

@@ -1,6 +1,6 @@
 package io.streamwright.runtime.topics;
 
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public record ReplicaRacks(Map<TopicPartition, Set<String>> known)
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRacks.class);
 
     /** Looks up the racks. If that fails, the snapshot is empty and tasks are assigned without rack awareness. */
-    public static ReplicaRacks of(LogTopics topics, Collection<TopicPartition> partitions) {
+    public static ReplicaRacks of(LogAdmin topics, Collection<TopicPartition> partitions) {
         try {
             return new ReplicaRacks(Map.copyOf(topics.racks(partitions)));
         } catch (KafkaException e) {

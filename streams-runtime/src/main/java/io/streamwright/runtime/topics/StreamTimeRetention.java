@@ -4,8 +4,8 @@ import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
 
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Nonces;
@@ -33,7 +33,7 @@ public final class StreamTimeRetention {
     private static final long LEAST_OF_13_DIGITS = 1_000_000_000_000L;
 
     private final TopicCreation creation;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String applicationId;
     private final TopicSpec witness;
     private final Map<Map<String, String>, Boolean> tried = new HashMap<>();
@@ -101,7 +101,7 @@ public final class StreamTimeRetention {
     }
 
     /** Deletes the records before offset 0, which changes nothing, and returns why that failed. */
-    static Optional<String> refusalOfDeletion(LogTopics topics, String topic) {
+    static Optional<String> refusalOfDeletion(LogAdmin topics, String topic) {
         try {
             topics.deleteRecordsBefore(Map.of(new TopicPartition(topic, 0), 0L));
             return Optional.empty();

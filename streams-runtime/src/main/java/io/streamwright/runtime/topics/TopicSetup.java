@@ -3,15 +3,15 @@ package io.streamwright.runtime.topics;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
-import io.streamwright.Strictness;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
+import io.streamwright.settings.Strictness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ public final class TopicSetup implements TopicCatalog {
     /** How long a missing output topic may take to appear: the default {@code max.block.ms} of a producer. */
     private static final Duration DEMAND_LIMIT = Duration.ofMinutes(1);
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Strictness strictness;
     private final Consumer<String> prepareOutput;
 
@@ -60,18 +60,18 @@ public final class TopicSetup implements TopicCatalog {
     private final Map<String, Integer> internalPartitions = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> outputPartitions = new ConcurrentHashMap<>();
 
-    public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions) {
+    public TopicSetup(EngineLog log, boolean autoCreate, int defaultPartitions) {
         this(log, autoCreate, defaultPartitions, Strictness.STRICT);
     }
 
     /** Unless strict, the first record for a missing output topic asks the brokers for it, as a producer does. */
-    public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
+    public TopicSetup(EngineLog log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
         this(log, autoCreate, defaultPartitions, strictness, _ -> {});
     }
 
     /** Also takes a function that may create an output topic before it is looked up. Any thread may call it. */
     public TopicSetup(
-            LogClient log,
+            EngineLog log,
             boolean autoCreate,
             int defaultPartitions,
             Strictness strictness,

@@ -3,10 +3,10 @@ package io.streamwright.runtime.topics;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;
-import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param extraRetentionMs for how much stream time the records of expired windows are kept
  */
-public record WindowChangelogs(LogTopics topics, long extraRetentionMs) {
+public record WindowChangelogs(LogAdmin topics, long extraRetentionMs) {
     private static final Logger LOG = LoggerFactory.getLogger(WindowChangelogs.class);
     private static final String RETENTION = TopicConfig.RETENTION_MS_CONFIG;
     private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;

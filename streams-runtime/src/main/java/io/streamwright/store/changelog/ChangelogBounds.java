@@ -2,7 +2,7 @@ package io.streamwright.store.changelog;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import java.util.List;
 import java.util.Map;

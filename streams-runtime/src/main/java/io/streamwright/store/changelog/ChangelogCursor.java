@@ -1,8 +1,8 @@
 package io.streamwright.store.changelog;
 
 import com.google.common.collect.Lists;
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.loop.Clock;
 import java.util.Collections;
 import java.util.List;

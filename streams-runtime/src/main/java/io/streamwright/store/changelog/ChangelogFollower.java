@@ -1,7 +1,7 @@
 package io.streamwright.store.changelog;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.Truncations;
 import io.streamwright.loop.Clock;
@@ -49,7 +49,7 @@ public final class ChangelogFollower implements AutoCloseable {
     private static final long COMMITTED_OFFSETS_INTERVAL_MS = 500;
     private static final long BLOCKED_CHECK_INTERVAL_MS = 500;
 
-    private final LogClient log;
+    private final EngineLog log;
     private final ChangelogReader reader;
     private final PartitionLookups lookups;
     private final String groupId;
@@ -67,7 +67,7 @@ public final class ChangelogFollower implements AutoCloseable {
      *     this group's committed offset
      */
     public ChangelogFollower(
-            LogClient log,
+            EngineLog log,
             PartitionLookups lookups,
             String groupId,
             FollowerRole role,
@@ -82,7 +82,7 @@ public final class ChangelogFollower implements AutoCloseable {
      * use {@link #step()} and {@link #removeAll} instead of {@link #step(Duration)} and {@link #close}.
      */
     public ChangelogFollower(
-            LogClient log,
+            EngineLog log,
             ChangelogReader reader,
             PartitionLookups lookups,
             String groupId,

@@ -1,7 +1,7 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.loop.Clock;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param applicationId the group whose committed offsets apply to source topics
  */
-public record ChangelogOffsets(LogTopics topics, String applicationId, Clock clock) {
+public record ChangelogOffsets(LogAdmin topics, String applicationId, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangelogOffsets.class);
     private static final long WAIT_MS = 3_000;
 

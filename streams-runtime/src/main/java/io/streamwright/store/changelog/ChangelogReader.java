@@ -1,10 +1,10 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.ReaderOptions.Purpose;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions.Purpose;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ public final class ChangelogReader implements AutoCloseable {
     /** Polled records are several objects each, and those that survive a collection make the heap grow. */
     private static final int POLL_RECORDS = 5_000;
 
-    private final LogClient log;
+    private final EngineLog log;
     private final FollowerRole role;
     private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
     private final Set<TopicPartition> paused = new HashSet<>();
@@ -43,7 +43,7 @@ public final class ChangelogReader implements AutoCloseable {
     private volatile @Nullable LogReader consumer;
 
     /** Creates a reader, which opens its consumer when it is first needed. */
-    public ChangelogReader(LogClient log, FollowerRole role) {
+    public ChangelogReader(EngineLog log, FollowerRole role) {
         this.log = log;
         this.role = role;
     }

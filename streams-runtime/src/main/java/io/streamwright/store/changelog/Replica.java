@@ -1,6 +1,6 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.snapshot.Downloads;
 import io.streamwright.store.snapshot.SnapshotManifest;

@@ -1,6 +1,6 @@
 package io.streamwright.store.changelog;
 
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.changelog.Divergence.Kind;

@@ -1,7 +1,7 @@
 package io.streamwright.store.committed;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.ClassLoading;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.streamwright.store.committed;
 
 import io.streamwright.errors.TaskCorruptedException;
-import io.streamwright.state.StoreLocation;
-import io.streamwright.state.StoreSpec;
 import io.streamwright.state.StoreSupplier;
+import io.streamwright.state.spec.StoreLocation;
+import io.streamwright.state.spec.StoreSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

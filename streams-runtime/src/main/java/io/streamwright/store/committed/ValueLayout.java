@@ -1,7 +1,7 @@
 package io.streamwright.store.committed;
 
-import io.streamwright.state.SessionStoreSpec;
-import io.streamwright.state.StoreSpec;
+import io.streamwright.state.spec.SessionStoreSpec;
+import io.streamwright.state.spec.StoreSpec;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.streamwright.store.query;
 
-import io.streamwright.Dialect;
 import io.streamwright.DslStoreFormat;
+import io.streamwright.settings.Dialect;
 import io.streamwright.state.AggregationWithHeaders;
-import io.streamwright.state.StoreSpec;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
+import io.streamwright.state.spec.StoreSpec;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.state.RecordBufferSpec;
+import io.streamwright.state.spec.RecordBufferSpec;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.committed.KeyRange;

@@ -1,9 +1,9 @@
 package io.streamwright.store.rocksdb;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.settings.ClassLoading;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;

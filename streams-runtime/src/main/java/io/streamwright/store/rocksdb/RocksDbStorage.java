@@ -2,12 +2,12 @@ package io.streamwright.store.rocksdb;
 
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
-import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.loop.Heartbeat;
 import io.streamwright.loop.Pause;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.Dialect;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;

@@ -1,7 +1,7 @@
 package io.streamwright.store.snapshot;
 
-import io.streamwright.ClassLoading;
 import io.streamwright.StreamsConfig;
+import io.streamwright.settings.ClassLoading;
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;

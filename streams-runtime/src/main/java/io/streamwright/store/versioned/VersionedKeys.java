@@ -1,7 +1,7 @@
 package io.streamwright.store.versioned;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.state.BuiltInVersionedStore;
+import io.streamwright.state.spec.BuiltInVersionedStore;
 import io.streamwright.store.StoreKeys;
 import io.streamwright.store.StoreWrite;
 import io.streamwright.store.TransactionalStore;

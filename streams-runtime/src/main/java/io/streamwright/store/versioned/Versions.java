@@ -6,7 +6,7 @@ import static io.streamwright.state.VersionedKeyValueStore.PUT_RETURN_CODE_VALID
 import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
 import io.streamwright.log.LogRecord;
-import io.streamwright.state.BuiltInVersionedStore;
+import io.streamwright.state.spec.BuiltInVersionedStore;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.streamwright.store.window;
 
-import io.streamwright.state.BuiltInSessionStore;
-import io.streamwright.state.BuiltInWindowStore;
-import io.streamwright.state.SessionStoreSpec;
-import io.streamwright.state.StoreLocation;
-import io.streamwright.state.StoreSpec;
-import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.state.spec.BuiltInSessionStore;
+import io.streamwright.state.spec.BuiltInWindowStore;
+import io.streamwright.state.spec.SessionStoreSpec;
+import io.streamwright.state.spec.StoreLocation;
+import io.streamwright.state.spec.StoreSpec;
+import io.streamwright.state.spec.WindowStoreSpec;
 
 /**
  * The settings common to window and session stores.

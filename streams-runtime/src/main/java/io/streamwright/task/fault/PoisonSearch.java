@@ -3,7 +3,7 @@ package io.streamwright.task.fault;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.BatchRejectedException;
+import io.streamwright.log.client.BatchRejectedException;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Verify;
 import com.google.common.collect.Lists;
-import io.streamwright.Dialect;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ProcessingExceptionHandler;
@@ -18,6 +17,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Dialect;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.task.fault.FaultListener.Fate;
 import io.streamwright.task.fault.Suspects.Control;

@@ -1,6 +1,6 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.Dialect;
+import io.streamwright.settings.Dialect;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package io.streamwright.task.graph;
 
 import com.google.common.collect.Maps;
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
@@ -20,6 +19,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
+import io.streamwright.settings.Dialect;
 import io.streamwright.state.TimerStore;
 import io.streamwright.store.EmissionKeeper;
 import io.streamwright.store.PackedUpdates;

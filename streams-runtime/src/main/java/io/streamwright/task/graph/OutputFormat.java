@@ -1,8 +1,8 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.Dialect;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Dialect;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 

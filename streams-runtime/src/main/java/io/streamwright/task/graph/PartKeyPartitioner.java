@@ -1,6 +1,6 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.topology.PartitionKeySerializer;
 import java.util.Optional;

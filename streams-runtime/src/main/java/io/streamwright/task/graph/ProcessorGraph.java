@@ -2,7 +2,6 @@ package io.streamwright.task.graph;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.streamwright.Strictness;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
@@ -11,6 +10,7 @@ import io.streamwright.processor.LogAndSkipOnInvalidTimestamp;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.UsePartitionTimeOnInvalidTimestamp;
+import io.streamwright.settings.Strictness;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Suspects;
 import io.streamwright.task.input.InputQueue;

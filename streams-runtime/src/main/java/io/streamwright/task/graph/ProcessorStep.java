@@ -1,6 +1,5 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -9,6 +8,7 @@ import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Dialect;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;

@@ -1,11 +1,11 @@
 package io.streamwright.task.graph;
 
 import com.google.common.primitives.Ints;
-import io.streamwright.Strictness;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Strictness;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;

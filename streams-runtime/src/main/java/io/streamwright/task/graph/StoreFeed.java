@@ -1,8 +1,8 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.errors.ProducerRetriableTransactionException;
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.Record;

@@ -1,9 +1,9 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.StreamsMetrics;
-import io.streamwright.Strictness;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.settings.Strictness;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.SerdeFactory;

@@ -1,6 +1,6 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.ClassLoading;
+import io.streamwright.settings.ClassLoading;
 import io.streamwright.topology.Tracer;
 import java.util.Map;
 import java.util.Optional;

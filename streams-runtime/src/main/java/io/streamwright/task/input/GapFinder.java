@@ -1,7 +1,7 @@
 package io.streamwright.task.input;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.loop.Clock;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;

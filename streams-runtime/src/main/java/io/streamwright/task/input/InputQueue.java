@@ -1,7 +1,7 @@
 package io.streamwright.task.input;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.Prefetch;
 import java.util.ArrayDeque;

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.hash.Hashing;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.streamwright.task.input;
 
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.Futures;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public final class MetadataLimit {
     private final Supplier<Future<OptionalInt>> ofLog;
 
-    public MetadataLimit(LogClient log) {
+    public MetadataLimit(EngineLog log) {
         this.ofLog =
                 Suppliers.memoize(() -> Futures.submit(log.topics()::maxOffsetMetadataLength, log.blockingCalls()));
     }

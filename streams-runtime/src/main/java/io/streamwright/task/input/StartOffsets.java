@@ -4,7 +4,7 @@ import static io.streamwright.log.client.PartitionLookups.resultOf;
 
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import java.time.Duration;

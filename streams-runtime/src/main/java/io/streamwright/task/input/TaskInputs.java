@@ -3,7 +3,7 @@ package io.streamwright.task.input;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.processor.TaskId;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.streamwright.task.output;
 
-import io.streamwright.log.OutputPartitioner;
-import io.streamwright.log.RecordRejectedException;
+import io.streamwright.log.client.OutputPartitioner;
+import io.streamwright.log.client.RecordRejectedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.streamwright.task.output;
 
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only topics that were found are cached, since records can name any number of others.
  * The log's writer checks a record's size before accepting it: see {@link
- * io.streamwright.log.TransactionalWriter#append}.
+ * io.streamwright.log.client.TransactionalWriter#append}.
  *
  * <p>Confined to the task's thread.
  */

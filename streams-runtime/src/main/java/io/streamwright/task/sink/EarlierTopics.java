@@ -1,7 +1,7 @@
 package io.streamwright.task.sink;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.topology.SinkTopic;
 import java.util.HashMap;

@@ -6,9 +6,9 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.primitives.Longs;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SinkTopic;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ public final class ReplayedRows {
 
     /** Runs searches for offsets in the background. */
     public interface Searches {
-        CompletableFuture<Set<Long>> start(Function<LogClient, Set<Long>> search);
+        CompletableFuture<Set<Long>> start(Function<EngineLog, Set<Long>> search);
     }
 
     private ReplayedRows() {}
@@ -50,7 +50,7 @@ public final class ReplayedRows {
     }
 
     /** Returns the offsets of the copies that follow a newer row. Takes copies with keys, in their order. Blocks. */
-    static Set<Long> outdated(List<RawInput> copies, LogClient log) {
+    static Set<Long> outdated(List<RawInput> copies, EngineLog log) {
         ListMultimap<Bytes, RawInput> byKey = Multimaps.index(copies, copy -> Bytes.wrap(requireNonNull(copy.key())));
         long fromOffset =
                 copies.stream().mapToLong(ReplayedRows::searchedBelow).min().orElseThrow();

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.sink.SinkPosition;

@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -23,7 +23,7 @@ final class AddedPartitions {
     /** A rebalance can miss the partitions, because brokers learn of them one by one. */
     private static final long REBALANCE_INTERVAL_MS = 10_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Runnable requestRebalance;
 
     private Map<String, Integer> counts = Map.of();
@@ -31,7 +31,7 @@ final class AddedPartitions {
     private long checkedAtMs = Long.MIN_VALUE;
     private long nextRebalanceMs = Long.MIN_VALUE;
 
-    AddedPartitions(LogTopics topics, Runnable requestRebalance) {
+    AddedPartitions(LogAdmin topics, Runnable requestRebalance) {
         this.topics = topics;
         this.requestRebalance = requestRebalance;
     }

@@ -3,8 +3,8 @@ package io.streamwright.task.time;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.CommittedTime;
@@ -37,7 +37,7 @@ final class OffsetReader {
     /** The duration from which a reading is slow, and how long one partition's result may trail the first. */
     private static final long SLOW_MS = 1_000;
 
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final String group;
     private final Clock clock;
     private final AddedPartitions addedPartitions;
@@ -53,7 +53,7 @@ final class OffsetReader {
 
     private long outages;
 
-    OffsetReader(LogTopics topics, String group, Clock clock, Runnable requestRebalance) {
+    OffsetReader(LogAdmin topics, String group, Clock clock, Runnable requestRebalance) {
         this.topics = topics;
         this.group = group;
         this.clock = clock;

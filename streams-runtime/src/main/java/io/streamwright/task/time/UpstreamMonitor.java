@@ -3,7 +3,7 @@ package io.streamwright.task.time;
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.Blueprint;
@@ -68,7 +68,7 @@ public final class UpstreamMonitor {
     private final Map<Integer, TimedNodes> timedNodes;
     private final String applicationId;
     private final Clock clock;
-    private final LogClient log;
+    private final EngineLog log;
     private final OffsetReader reader;
     private final @Nullable Executor background;
     private final AtomicReference<Future<Long>> lastRefresh = new AtomicReference<>(Futures.immediateFuture(0L));
@@ -102,7 +102,7 @@ public final class UpstreamMonitor {
             Supplier<List<TaskSpec>> tasks,
             String applicationId,
             TimeSettings settings,
-            LogClient log,
+            EngineLog log,
             Clock clock,
             Runnable requestRebalance,
             @Nullable Executor background) {

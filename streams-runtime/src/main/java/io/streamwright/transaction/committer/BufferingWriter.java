@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.UndoLog;
 import io.streamwright.transaction.LogCallFailedException;

@@ -2,7 +2,7 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.CompressorSize;
+import io.streamwright.log.client.CompressorSize;
 import io.streamwright.loop.MemoryBudget;
 
 /**

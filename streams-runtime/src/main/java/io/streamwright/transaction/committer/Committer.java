@@ -3,10 +3,10 @@ package io.streamwright.transaction.committer;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.errors.UnknownOutcomeException;
-import io.streamwright.log.BatchRejectedException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport.Writer;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.BatchRejectedException;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupCommitSupport.Writer;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.SteppedLoop;
 import io.streamwright.transaction.LogCallFailedException;

@@ -1,11 +1,11 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record CommitterResources(
         GroupCommitSupport support,
-        LogTopics topics,
+        LogAdmin topics,
         GroupMembership membership,
         CommitterSettings settings,
         Clock clock,

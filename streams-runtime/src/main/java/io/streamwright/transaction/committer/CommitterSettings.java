@@ -1,8 +1,8 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;

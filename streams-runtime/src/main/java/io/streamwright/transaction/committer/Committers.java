@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.util.List;

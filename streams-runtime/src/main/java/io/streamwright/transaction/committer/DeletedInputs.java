@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,10 +15,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * <p>Thread-safe: a race at worst repeats a lookup.
  */
 final class DeletedInputs {
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
 
-    DeletedInputs(LogTopics topics) {
+    DeletedInputs(LogAdmin topics) {
         this.topics = topics;
     }
 

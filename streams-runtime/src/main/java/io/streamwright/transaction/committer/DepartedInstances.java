@@ -1,8 +1,8 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.streamwright.log.GroupCommitSupport.RecordCheck;
+import io.streamwright.log.client.GroupCommitSupport.RecordCheck;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.Offer;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.Offer;
 import java.time.Duration;

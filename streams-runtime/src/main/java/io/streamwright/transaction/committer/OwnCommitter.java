@@ -2,9 +2,9 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
 import io.streamwright.errors.ProducerUnusableException;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.loop.SteppedLoop;

@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.loop.SteppedLoop;
 
 /** Opens the producers of one committer. Confined to its thread, which it may block. */

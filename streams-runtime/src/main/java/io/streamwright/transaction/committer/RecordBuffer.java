@@ -2,9 +2,9 @@ package io.streamwright.transaction.committer;
 
 import static io.streamwright.transaction.committer.BufferBudget.MAX_CHUNK_BYTES;
 
-import io.streamwright.log.GroupCommitSupport.RecordCheck;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkFile;
+import io.streamwright.log.client.GroupCommitSupport.RecordCheck;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.disk.WaitingWrite;
 import java.io.IOException;

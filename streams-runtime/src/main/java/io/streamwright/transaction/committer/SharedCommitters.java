@@ -1,7 +1,7 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.GroupCommitSupport.RecordCheck;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.GroupCommitSupport.RecordCheck;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;

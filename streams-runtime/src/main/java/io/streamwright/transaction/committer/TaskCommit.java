@@ -1,7 +1,7 @@
 package io.streamwright.transaction.committer;
 
 import io.streamwright.errors.UnknownOutcomeException;
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;

@@ -26,9 +26,9 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
@@ -473,10 +473,10 @@ final class CorrectedOutputsTest extends OutputsFixture {
         app.wrapInstances(instance -> {
             var opening = new AtomicInteger();
             return Proxies.mapping(
-                    LogClient.class,
+                    EngineLog.class,
                     instance,
                     "forBookkeeping",
-                    (LogClient log) -> withSlowKeyReads(log, opening, together));
+                    (EngineLog log) -> withSlowKeyReads(log, opening, together));
         });
 
         run(countsIn.apply("second"));
@@ -485,8 +485,8 @@ final class CorrectedOutputsTest extends OutputsFixture {
         assertThat(table()).hasSize(30);
     }
 
-    private LogClient withSlowKeyReads(LogClient log, AtomicInteger opening, List<Integer> together) {
-        return Proxies.around(LogClient.class, log, (method, arguments, call) -> {
+    private EngineLog withSlowKeyReads(EngineLog log, AtomicInteger opening, List<Integer> together) {
+        return Proxies.around(EngineLog.class, log, (method, arguments, call) -> {
             if (method.equals("openReader")
                     && StackWalker.getInstance()
                             .walk(frames -> frames.anyMatch(
@@ -674,7 +674,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
         app.createTopic("events", 1);
         write("events", "a=1");
         run(counts);
-        LogTopics topics = app.cluster().topics();
+        LogAdmin topics = app.cluster().topics();
         topics.deleteRecordsBefore(topics.endOffsets(List.of(new TopicPartition("events", 0))));
 
         restore(backup);
@@ -920,7 +920,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
     }
 
     private void forgetOutputs(UnaryOperator<StateDescription> description) {
-        try (LogClient log = app.logOfTools().open("", app.settingsOfTools())) {
+        try (EngineLog log = app.logOfTools().open("", app.settingsOfTools())) {
             new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
                     .updateIfNeeded(recorded -> new Deployment(
                             Maps.transformValues(recorded.stores(), description::apply),

@@ -8,9 +8,9 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
@@ -44,8 +44,8 @@ final class LargeCorrectionTest {
 
     @Test
     void onePercentOfTheRowsDiffer_onlyTheirKeysAreCorrected() throws InterruptedException {
-        try (var harness =
-                new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"))) {
+        try (var harness = new AppHarness(
+                directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
             Savepoints savepoints = Savepoints.of(harness.settings());
@@ -58,7 +58,7 @@ final class LargeCorrectionTest {
                     .toArray();
             write(harness, Arrays.stream(differing), "later");
             run(harness);
-            LogTopics topics = harness.log().topics();
+            LogAdmin topics = harness.log().topics();
             topics.deleteRecordsBefore(topics.endOffsets(Set.of(new TopicPartition("in", 0))));
 
             try (var out = TopicReader.open(harness.log(), "out", new StringDeserializer(), new StringDeserializer())) {

@@ -25,12 +25,12 @@ import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
@@ -420,7 +420,7 @@ final class DeploymentCheckTest {
     void fencedWrite_isRetriable() {
         FaultyLog faults = new FaultyLog();
         faults.at(LogCall.COMMIT).fail(() -> new ProducerFencedException("another instance"));
-        try (LogClient log = faults.open(harness.address(), Map.of())) {
+        try (EngineLog log = faults.open(harness.address(), Map.of())) {
             DeploymentCheck check = check(topology(plain()), log);
             check.verify();
 
@@ -501,7 +501,8 @@ final class DeploymentCheckTest {
 
     private void useKafka() {
         harness.close();
-        use(new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address()));
+        use(new AppHarness(
+                directory, LogProviders.installed(), KafkaBroker.shared().address()));
     }
 
     private void use(AppHarness opened) {
@@ -535,7 +536,7 @@ final class DeploymentCheckTest {
         return check(topology, harness.log()).verify();
     }
 
-    private DeploymentCheck check(Topology topology, LogClient log, String... settings) {
+    private DeploymentCheck check(Topology topology, EngineLog log, String... settings) {
         var config = new StreamsConfig(harness.settings(onEmptyDisk(settings)));
         TaskLayout layout = LayoutResolver.resolve(
                 topology.blueprint(), id, new TopicSetup(log, false, 1), InternalTopicSettings.of(config));
@@ -543,7 +544,7 @@ final class DeploymentCheckTest {
     }
 
     private void truncate(String topic) {
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         topics.deleteRecordsBefore(topics.stableOffsets(Set.of(new TopicPartition(topic, 0))));
     }
 

@@ -10,10 +10,10 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
@@ -32,7 +32,7 @@ final class FillEndTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void inputIsNotListed_fillEndsOnlyIfTheControllerLacksItToo(boolean exists) {
-        try (LogClient log = Logs.open("memory:fill-end-" + exists, Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:fill-end-" + exists, Map.of())) {
             if (exists) {
                 log.topics().create(new TopicSpec("in", 1, Map.of()));
             }
@@ -49,8 +49,8 @@ final class FillEndTest {
         }
     }
 
-    private static LogTopics withoutInput(LogTopics topics) {
-        return Proxies.around(LogTopics.class, topics, (method, _, call) -> switch (method) {
+    private static LogAdmin withoutInput(LogAdmin topics) {
+        return Proxies.around(LogAdmin.class, topics, (method, _, call) -> switch (method) {
             case "areMadeByOthers" -> true;
             case "names" -> Sets.difference((Set<?>) call.get(), Set.of("in"));
             default -> call.get();

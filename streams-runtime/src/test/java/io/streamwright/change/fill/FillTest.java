@@ -28,12 +28,12 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.processor.ProcessorContext;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
@@ -523,7 +523,7 @@ final class FillTest {
     void filterIsMaterializedInAnApplicationWithoutARecord_isFilled(boolean changelogExists)
             throws InterruptedException {
         run(app -> to("old", count(app.orders.filter((order, product) -> true), "counts")));
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         topics.deleteRecordsBefore(topics.stableOffsets(Set.of(new TopicPartition(DeploymentTopic.nameFor("app"), 0))));
         if (changelogExists) {
             topics.create(new TopicSpec("app-all-changelog", 2, Map.of("cleanup.policy", "compact")));
@@ -825,7 +825,7 @@ final class FillTest {
     }
 
     private void eraseOffsetMetadata() {
-        LogClient log = harness.log();
+        EngineLog log = harness.log();
         try (GroupMembership member = log.join("app");
                 TransactionalWriter tool =
                         log.openWriter(new WriterOptions("tool", AppHarness.LONG, AppHarness.LONG))) {

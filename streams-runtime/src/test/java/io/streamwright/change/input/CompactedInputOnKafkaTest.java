@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
@@ -79,7 +79,7 @@ final class CompactedInputOnKafkaTest {
         createInputAndRun("compact");
         IntStream.range(0, 40).forEach(number -> commit("intact" + number));
         compactARecordWithinATransaction();
-        LogTopics topics = harness.log().topics();
+        LogAdmin topics = harness.log().topics();
         topics.alterConfig(in, Map.of("cleanup.policy", "delete", "retention.ms", "-1"), Set.of());
         await().until(() -> topics.effectiveConfig(in).orElseThrow().get("cleanup.policy"), "delete"::equals);
 
@@ -122,7 +122,7 @@ final class CompactedInputOnKafkaTest {
 
     private void createInputAndRun(String policy) throws InterruptedException {
         String address = KafkaBroker.shared().address();
-        harness = new AppHarness(directory, Logs.installed(), address);
+        harness = new AppHarness(directory, LogProviders.installed(), address);
         harness.log()
                 .topics()
                 .create(new TopicSpec(
@@ -133,7 +133,7 @@ final class CompactedInputOnKafkaTest {
                 new StringSerializer());
         producer.initTransactions();
         commit("first");
-        run(Logs.installed());
+        run(LogProviders.installed());
     }
 
     private void commit(String... keys) {
@@ -150,7 +150,9 @@ final class CompactedInputOnKafkaTest {
     }
 
     private List<String> warningsOfARun(boolean hidesSettings) {
-        LogProvider log = hidesSettings ? RestrictedLog.withUsualAcls(id).around(Logs.installed()) : Logs.installed();
+        LogProvider log = hidesSettings
+                ? RestrictedLog.withUsualAcls(id).around(LogProviders.installed())
+                : LogProviders.installed();
         return Warnings.of(InputWatch.class, () -> assertThatNoException().isThrownBy(() -> run(log)));
     }
 

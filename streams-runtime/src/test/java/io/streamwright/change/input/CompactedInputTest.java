@@ -21,13 +21,13 @@ import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.ManualClock;
@@ -94,7 +94,7 @@ final class CompactedInputTest {
     private final AtomicInteger searches = new AtomicInteger();
 
     private final LogProvider likeKafka =
-            Proxies.<LogProvider, LogClient>mapping(LogProvider.class, Logs.installed(), "open", this::cleaned);
+            Proxies.<LogProvider, EngineLog>mapping(LogProvider.class, LogProviders.installed(), "open", this::cleaned);
 
     @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
@@ -309,7 +309,7 @@ final class CompactedInputTest {
     @Test
     void offsetsHadExpiredAtTheSavepoint_restoreNeedsAStart() throws InterruptedException {
         runAndSave(sumOfStream());
-        ofCommands = Proxies.<LogProvider, LogClient>mapping(
+        ofCommands = Proxies.<LogProvider, EngineLog>mapping(
                 LogProvider.class,
                 likeKafka,
                 "open",
@@ -377,7 +377,7 @@ final class CompactedInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"compact", "delete", "hidden"})
     void commandChecksAStream_reportsRemovedRecordsAndNoMarkers(String policy) {
-        LogClient log = withPolicy(policy);
+        EngineLog log = withPolicy(policy);
         var readers = new InputReaders(ImmutableTable.of("in", "sum", InputUse.RECORDS));
         Map<TopicPartition, Long> start = Map.of(new TopicPartition("in", 0), 0L);
         assertThat(RetainedInput.losses(log, start, readers, RetainedInput.State.EMPTY))
@@ -390,7 +390,7 @@ final class CompactedInputTest {
                 .containsExactly(true);
     }
 
-    private LogClient withPolicy(String policy) {
+    private EngineLog withPolicy(String policy) {
         if (policy.equals("hidden")) {
             return RestrictedLog.withUsualAcls("app").around(harness.log());
         }
@@ -402,7 +402,7 @@ final class CompactedInputTest {
     @ValueSource(strings = {"none", "all", "stream"})
     @Tag("slow")
     void embeddedCleanerRemovesATombstone_rightTotalOrAQuestion(String reader) throws InterruptedException {
-        ofCommands = Logs.installed();
+        ofCommands = LogProviders.installed();
         Savepoint backup = runAndSave(reader.equals("stream") ? sumOfStream() : sumOfTable(reader));
         harness.write("in", "cid", "3");
         harness.write("in", "bob", null);
@@ -510,7 +510,7 @@ final class CompactedInputTest {
     void streamHasMetAGap_warnsOfRemovedRecordsAndNoMarkers(String policy, long ageMs) {
         topology = sumOfStream();
         harness.log().topics().alterConfig("in", Map.of("min.compaction.lag.ms", "1000"), Set.of());
-        LogClient log = withPolicy(policy);
+        EngineLog log = withPolicy(policy);
         assertThat(warningsAtGap(log, ageMs)).isEmpty();
 
         compactStream("60000");
@@ -528,15 +528,15 @@ final class CompactedInputTest {
                         .mapToObj(key -> new ProducerRecord<>("in", null, 0L, "key" + key, "1"))
                         .toList());
         List<Long> fetchedOffsets = new ArrayList<>();
-        LogClient plain = withPolicy("delete");
-        LogTopics counted = Proxies.around(LogTopics.class, plain.topics(), (method, arguments, call) -> {
+        EngineLog plain = withPolicy("delete");
+        LogAdmin counted = Proxies.around(LogAdmin.class, plain.topics(), (method, arguments, call) -> {
             if (method.equals("intactEndOffset")) {
                 fetchedOffsets.add((long) arguments[2] - (long) arguments[1]);
             }
             return call.get();
         });
         InputWatch watch = watch(
-                Proxies.around(LogClient.class, plain, (method, arguments, call) -> {
+                Proxies.around(EngineLog.class, plain, (method, arguments, call) -> {
                     assertThat(method).isNotEqualTo("openReader");
                     return method.equals("topics") ? counted : call.get();
                 }),
@@ -763,13 +763,13 @@ final class CompactedInputTest {
         harness.log().topics().alterConfig("in", Map.of(), Set.of("cleanup.policy", "delete.retention.ms"));
         harness.log().topics().growTo("in", 3);
         List<String> requests = new ArrayList<>();
-        LogTopics counted = Proxies.around(LogTopics.class, harness.log().topics(), (method, arguments, call) -> {
+        LogAdmin counted = Proxies.around(LogAdmin.class, harness.log().topics(), (method, arguments, call) -> {
             requests.add(method);
             return call.get();
         });
         List<Runnable> checks = new ArrayList<>();
         InputWatch watch =
-                watch(Proxies.mapping(LogClient.class, harness.log(), "topics", any -> counted), checks::add);
+                watch(Proxies.mapping(EngineLog.class, harness.log(), "topics", any -> counted), checks::add);
         IntStream.range(0, 3).forEach(partition -> watch.found(gap(partition, 1, 1, true)));
 
         Iterables.getOnlyElement(checks).run();
@@ -785,7 +785,7 @@ final class CompactedInputTest {
         removed.add(2L);
     }
 
-    private List<String> warningsAtGap(LogClient log, long ageMs) {
+    private List<String> warningsAtGap(EngineLog log, long ageMs) {
         InputWatch watch = watch(log, Runnable::run);
         return Warnings.of(InputWatch.class, () -> watch.found(gap(0, 1, ageMs, false)));
     }
@@ -794,7 +794,7 @@ final class CompactedInputTest {
         return new OffsetGap(new TopicPartition("in", partition), offset, ageMs, ageMs, hasMarkers, Optional.empty());
     }
 
-    private InputWatch watch(LogClient log, Executor background) {
+    private InputWatch watch(EngineLog log, Executor background) {
         Blueprint blueprint = topology.blueprint();
         TaskLayout layout = LayoutResolver.resolve(
                 blueprint, "app", new TopicSetup(harness.log(), false, 1), new InternalTopicSettings(Map.of()));
@@ -881,12 +881,12 @@ final class CompactedInputTest {
     }
 
     /** Leaves out the removed records and, like Kafka, does not tell how far the cleaner has come. */
-    private LogClient cleaned(LogClient log) {
+    private EngineLog cleaned(EngineLog log) {
         return Proxies.around(
-                LogClient.class,
+                EngineLog.class,
                 withFailingChecks(withSearch(withEmpty(log, "tombstoneHorizons", "compactedOffsets"))),
                 (method, arguments, call) -> switch (method) {
-                    case "forBookkeeping" -> cleaned((LogClient) call.get());
+                    case "forBookkeeping" -> cleaned((EngineLog) call.get());
                     case "openReader" ->
                         Proxies.<LogReader, List<FetchedRecords>>mapping(
                                 LogReader.class,
@@ -899,12 +899,12 @@ final class CompactedInputTest {
                 });
     }
 
-    private LogClient withSearch(LogClient log) {
+    private EngineLog withSearch(EngineLog log) {
         Proxies.Interceptor search = (method, arguments, call) -> method.equals("intactEndOffset") && showsBatches
                 ? search((long) arguments[1], (long) arguments[2])
                 : call.get();
-        return Proxies.<LogClient, LogTopics>mapping(
-                LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, search));
+        return Proxies.<EngineLog, LogAdmin>mapping(
+                EngineLog.class, log, "topics", topics -> Proxies.around(LogAdmin.class, topics, search));
     }
 
     private OptionalLong search(long startOffset, long endOffset) {
@@ -913,12 +913,12 @@ final class CompactedInputTest {
                 removed.stream().filter(offset -> offset >= startOffset).reduce(endOffset, Math::min));
     }
 
-    private LogClient withFailingChecks(LogClient log) {
-        return Proxies.<LogClient, LogTopics>mapping(
-                LogClient.class,
+    private EngineLog withFailingChecks(EngineLog log) {
+        return Proxies.<EngineLog, LogAdmin>mapping(
+                EngineLog.class,
                 log,
                 "topics",
-                topics -> Proxies.mapping(LogTopics.class, topics, "compactedOffsets", offsets -> {
+                topics -> Proxies.mapping(LogAdmin.class, topics, "compactedOffsets", offsets -> {
                     if (failsChecks) {
                         throw new KafkaException("unreachable");
                     }
@@ -937,30 +937,30 @@ final class CompactedInputTest {
                 : batch;
     }
 
-    private static LogClient withEmpty(LogClient log, String... queries) {
-        return Proxies.<LogClient, LogTopics>mapping(
-                LogClient.class,
+    private static EngineLog withEmpty(EngineLog log, String... queries) {
+        return Proxies.<EngineLog, LogAdmin>mapping(
+                EngineLog.class,
                 log,
                 "topics",
                 topics -> Proxies.around(
-                        LogTopics.class,
+                        LogAdmin.class,
                         topics,
                         (method, arguments, call) -> List.of(queries).contains(method) ? Map.of() : call.get()));
     }
 
     /** Changes the result of some queries for each partition. */
     private LogProvider changing(String queries, BiFunction<TopicPartition, Object, Object> change) {
-        return Proxies.<LogProvider, LogClient>mapping(
+        return Proxies.<LogProvider, EngineLog>mapping(
                 LogProvider.class, likeKafka, "open", log -> changing(log, queries, change));
     }
 
-    private static LogClient changing(
-            LogClient log, String queries, BiFunction<TopicPartition, Object, Object> change) {
+    private static EngineLog changing(
+            EngineLog log, String queries, BiFunction<TopicPartition, Object, Object> change) {
         Proxies.Interceptor changed = (method, arguments, call) -> method.matches(queries)
                 ? Maps.transformEntries(
                         (Map<?, ?>) call.get(), (key, value) -> change.apply((TopicPartition) key, value))
                 : call.get();
-        return Proxies.<LogClient, LogTopics>mapping(
-                LogClient.class, log, "topics", topics -> Proxies.around(LogTopics.class, topics, changed));
+        return Proxies.<EngineLog, LogAdmin>mapping(
+                EngineLog.class, log, "topics", topics -> Proxies.around(LogAdmin.class, topics, changed));
     }
 }

@@ -2,9 +2,6 @@ package io.streamwright.log.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class TopicSamplesTest {
     @Test
     void severalTasksAsk_theyShareEachSample() {
-        try (LogClient log = Logs.open("memory:topic-samples", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:topic-samples", Map.of())) {
             log.topics().create(new TopicSpec("rows", 2, Map.of()));
             var samples = new TopicSamples(log, ReaderOptions.Purpose.RESTORE);
 

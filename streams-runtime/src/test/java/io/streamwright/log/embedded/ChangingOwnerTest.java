@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import io.streamwright.log.embedded.socket.ServedLog;
 import java.io.IOException;
@@ -38,26 +38,26 @@ final class ChangingOwnerTest {
         return DirectoryLog.open(directory, EmbeddedLogSettings.DEFAULT);
     }
 
-    private LogClient tool() {
+    private EngineLog tool() {
         SharedDirectory process = new SharedDirectory(directory);
-        LogClient client = process.client(this::openLog, process::close);
+        EngineLog client = process.client(this::openLog, process::close);
         client.topics().createIfMissing(TextTopic.SPEC);
         return client;
     }
 
-    private LogClient application() {
+    private EngineLog application() {
         SharedDirectory process = new SharedDirectory(directory);
         return process.pinnedClient(this::openLog, process::close);
     }
 
     @Test
     void applicationStartsAndStops_readerAndWriterContinue() {
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             TopicWriter<String, String> writer = writer(tool, "w");
             TopicReader<String, String> reader = reader(tool);
             commit(writer, "before");
             assertThat(TextTopic.values(reader)).containsExactly("before");
-            try (LogClient application = application()) {
+            try (EngineLog application = application()) {
                 commit(writer, "during");
                 assertThat(TextTopic.values(reader(application))).containsExactly("before", "during");
                 assertThat(TextTopic.values(reader)).containsExactly("during");
@@ -70,17 +70,17 @@ final class ChangingOwnerTest {
 
     @Test
     void applicationStartsDuringATransaction_waitsForTheCommit() throws Exception {
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             TopicWriter<String, String> writer = writer(tool, "w");
             writer.write(null, "open");
-            CompletableFuture<LogClient> starting = CompletableFuture.supplyAsync(this::application);
+            CompletableFuture<EngineLog> starting = CompletableFuture.supplyAsync(this::application);
             await().until(() -> Thread.getAllStackTraces().values().stream()
                     .flatMap(Stream::of)
                     .anyMatch(frame -> frame.getMethodName().equals("handOver")));
 
             writer.commit();
 
-            try (LogClient application = starting.get()) {
+            try (EngineLog application = starting.get()) {
                 assertThat(TextTopic.values(reader(application))).containsExactly("open");
             }
         }
@@ -90,7 +90,7 @@ final class ChangingOwnerTest {
     void directoryReplacedUnderItsOwner_nothingIsAcknowledged_andTheNewFilesStay() throws IOException {
         directory = directory.resolve("data");
         Path socket = directory.resolve("socket/log.sock");
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             TopicWriter<String, String> writer = writer(tool, "w");
             TopicReader<String, String> reader = reader(tool);
             writer.write(null, "lost");
@@ -108,8 +108,8 @@ final class ChangingOwnerTest {
 
     @Test
     void secondApplication_isRefused() {
-        try (LogClient application = application();
-                LogClient tool = tool()) {
+        try (EngineLog application = application();
+                EngineLog tool = tool()) {
             assertThatThrownBy(this::application)
                     .isInstanceOf(InvalidConfigurationException.class)
                     .hasMessageContainingAll("in use by process", "runs an application");
@@ -120,8 +120,8 @@ final class ChangingOwnerTest {
     @Test
     void pathLongerThanASocketAddress_works_andOnlyItsUserHasAccess() throws IOException {
         directory = directory.resolve("long ".repeat(40)).resolve("x".repeat(200));
-        try (LogClient application = application();
-                LogClient tool = tool()) {
+        try (EngineLog application = application();
+                EngineLog tool = tool()) {
             assertThat(application.topics().names()).containsExactly("text");
             assertThat(Files.getPosixFilePermissions(directory.resolve("socket")))
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
@@ -131,23 +131,23 @@ final class ChangingOwnerTest {
 
     @Test
     void transactionOfThePreviousOwner_holdsUpNoReader() {
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             TopicWriter<String, String> abandoned = writer(tool, "abandoned");
             abandoned.write(null, "x".repeat(100_000));
             abandoned.write(null, "sends the first batch");
             commit(writer(tool, "other"), "visible");
             assertThat(TextTopic.values(reader(tool))).isEmpty();
         }
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             assertThat(TextTopic.values(reader(tool))).containsExactly("visible");
         }
     }
 
     @Test
     void topicRecreatedByTheNextOwner_isNotReadAtOldPositions() {
-        try (LogClient tool = tool()) {
+        try (EngineLog tool = tool()) {
             TopicReader<String, String> reader = reader(tool);
-            try (LogClient application = application()) {
+            try (EngineLog application = application()) {
                 application.topics().delete("text");
                 application.topics().create(TextTopic.SPEC);
 
@@ -158,8 +158,8 @@ final class ChangingOwnerTest {
 
     @Test
     void unreadRecordsDeleted_readerReportsItOnceAndContinues() {
-        try (LogClient application = application();
-                LogClient tool = tool()) {
+        try (EngineLog application = application();
+                EngineLog tool = tool()) {
             TopicReader<String, String> reader = reader(tool);
             commit(writer(tool, "w"), "deleted");
             tool.topics().deleteRecordsBefore(tool.topics().stableOffsets(List.of(TextTopic.PARTITION)));

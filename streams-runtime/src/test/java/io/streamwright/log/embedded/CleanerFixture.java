@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.cleaner.CleanerLimits;
 import io.streamwright.log.embedded.cleaner.LogCleaner;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
@@ -29,7 +29,7 @@ abstract class CleanerFixture {
     final FakeClock clock = new FakeClock();
     TopicPartition partition = new TopicPartition("t", 0);
     FaultyLogStorage storage;
-    LogClient log;
+    EngineLog log;
     LogCleaner cleaner;
     Runnable beforeCleanerRequest = () -> {};
 

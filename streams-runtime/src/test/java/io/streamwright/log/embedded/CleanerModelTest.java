@@ -3,7 +3,7 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import io.streamwright.testing.LongRuns;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.execution.LogLimits;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import io.streamwright.log.embedded.storage.StateTable;
@@ -42,7 +42,7 @@ final class ClockSetBackTest {
 
     @BeforeEach
     void beginATransaction() {
-        LogClient client = log.client();
+        EngineLog client = log.client();
         client.topics().create(new TopicSpec("t", 1, Map.of()));
         writer = client.openWriter(new WriterOptions("w", TIMEOUT, Duration.ofSeconds(5)));
         writer.begin();

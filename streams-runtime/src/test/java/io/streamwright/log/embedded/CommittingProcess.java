@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.execution.FaultPoints;
 import io.streamwright.log.embedded.execution.WriteSteps;
 import io.streamwright.log.embedded.storage.FlushMode;

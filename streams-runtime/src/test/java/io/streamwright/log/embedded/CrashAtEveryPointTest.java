@@ -3,9 +3,9 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.execution.FaultPoints;
 import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;
 import io.streamwright.log.embedded.execution.WriteSteps;
@@ -60,7 +60,7 @@ final class CrashAtEveryPointTest {
         assertThat(death.hasStruck()).as("the point is reached").isTrue();
         // and however many of the writes that were not synced are lost
         for (int kept = 0; kept <= storage.unsyncedWrites(); kept++) {
-            LogClient reopened = open(storage.afterCrash(kept), steps, FaultPoints.NONE);
+            EngineLog reopened = open(storage.afterCrash(kept), steps, FaultPoints.NONE);
             NumberedTransactions transactions = new NumberedTransactions(reopened);
             transactions.openWriter().close();
             int committed = transactions.checkWhole();
@@ -71,7 +71,7 @@ final class CrashAtEveryPointTest {
     }
 
     /** Returns a client of the log; empty if it has died while it was opened. */
-    private Optional<LogClient> openUntilItDies(FaultyLogStorage storage, WriteSteps steps, DieAt death) {
+    private Optional<EngineLog> openUntilItDies(FaultyLogStorage storage, WriteSteps steps, DieAt death) {
         try {
             return Optional.of(open(storage, steps, death));
         } catch (KafkaException died) {
@@ -81,7 +81,7 @@ final class CrashAtEveryPointTest {
     }
 
     /** Writes the remaining transactions, and returns the last number acknowledged before the crash. */
-    private int writeAllFrom(int firstNumber, LogClient log) {
+    private int writeAllFrom(int firstNumber, EngineLog log) {
         NumberedTransactions transactions = new NumberedTransactions(log);
         int acknowledged = firstNumber - 1;
         try {
@@ -159,7 +159,7 @@ final class CrashAtEveryPointTest {
         // then
         assertThat(death.hasStruck()).as("the point is reached").isTrue();
         for (int kept = 0; kept <= storage.unsyncedWrites(); kept++) {
-            LogClient reopened = open(storage.afterCrash(kept), steps, FaultPoints.NONE);
+            EngineLog reopened = open(storage.afterCrash(kept), steps, FaultPoints.NONE);
             NumberedTransactions transactions = new NumberedTransactions(reopened);
             assertThat(transactions.checkWhole()).isEqualTo(1);
             writeAllFrom(2, reopened);
@@ -197,7 +197,7 @@ final class CrashAtEveryPointTest {
         return storage;
     }
 
-    private LogClient open(FaultyLogStorage storage, WriteSteps steps, FaultPoints faults) {
+    private EngineLog open(FaultyLogStorage storage, WriteSteps steps, FaultPoints faults) {
         EmbeddedLogSettings settings = EmbeddedLogSettings.DEFAULT.with(steps).with(faults);
         return EmbeddedLog.byHand(storage, settings, clock).client();
     }

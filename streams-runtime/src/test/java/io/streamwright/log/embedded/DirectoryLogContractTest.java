@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.embedded.storage.FlushMode;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class DirectoryLogContractTest extends LogContractTest {
     }
 
     @Override
-    protected LogClient open() {
+    protected EngineLog open() {
         EmbeddedLog opened = EmbeddedLog.start(RocksLogStorage.open(directory, FlushMode.SYNC), settings(), clock);
         return new EmbeddedLogClient(opened, opened::close);
     }

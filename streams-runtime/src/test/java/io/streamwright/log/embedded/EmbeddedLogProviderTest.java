@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,17 +30,17 @@ final class EmbeddedLogProviderTest {
 
     @Test
     void directory_isMade_andKeepsWhatIsWritten() {
-        try (LogClient log = Logs.open(address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(address(), Map.of())) {
             log.topics().create(new TopicSpec("t", 3, Map.of()));
         }
-        try (LogClient log = Logs.open(address(), Map.of("embedded.flush", "os"))) {
+        try (EngineLog log = LogProviders.open(address(), Map.of("embedded.flush", "os"))) {
             assertThat(log.topics().names()).containsExactly("t");
         }
     }
 
     @Test
     void diskGauges_followTheWrittenBytes() {
-        try (LogClient log = Logs.open(address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(address(), Map.of())) {
             Map<String, LogGauge> gauges = Maps.uniqueIndex(log.gauges(), LogGauge::name);
             log.topics().create(new TopicSpec("t", 1, Map.of()));
             long emptyBytes = gauges.get("disk-used-bytes").value().getAsLong();
@@ -56,8 +56,8 @@ final class EmbeddedLogProviderTest {
 
     @Test
     void clientsOfOneDirectory_shareOneLog_howeverItIsWritten() {
-        try (LogClient first = Logs.open(address(), Map.of())) {
-            LogClient second = Logs.open("embedded:" + directory.resolve("x/../data"), Map.of());
+        try (EngineLog first = LogProviders.open(address(), Map.of())) {
+            EngineLog second = LogProviders.open("embedded:" + directory.resolve("x/../data"), Map.of());
             first.topics().create(new TopicSpec("t", 3, Map.of()));
             assertThat(second.topics().names()).containsExactly("t");
             second.close();
@@ -69,65 +69,65 @@ final class EmbeddedLogProviderTest {
 
     @Test
     void memoryLog_isSharedByName_andGoneWithItsLastClient() {
-        try (LogClient first = Logs.open("memory:a", Map.of());
-                LogClient second = Logs.open("memory:a", Map.of());
-                LogClient other = Logs.open("memory:b", Map.of())) {
+        try (EngineLog first = LogProviders.open("memory:a", Map.of());
+                EngineLog second = LogProviders.open("memory:a", Map.of());
+                EngineLog other = LogProviders.open("memory:b", Map.of())) {
             first.topics().create(new TopicSpec("t", 1, Map.of()));
             assertThat(second.topics().names()).containsExactly("t");
             assertThat(other.topics().names()).isEmpty();
         }
-        try (LogClient later = Logs.open("memory:a", Map.of())) {
+        try (EngineLog later = LogProviders.open("memory:a", Map.of())) {
             assertThat(later.topics().names()).isEmpty();
         }
     }
 
     @Test
     void unknownAddress_isRefused() {
-        assertThatThrownBy(() -> Logs.open("nonsense:x", Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("nonsense:x", Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("nonsense:x", "embedded:PATH");
     }
 
     @Test
     void hostWithoutPort_isRefused() {
-        assertThatThrownBy(() -> Logs.open("localhost", Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("localhost", Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("localhost", "host:port for Apache Kafka", "embedded:PATH");
     }
 
     @Test
     void addressWithoutDirectory_isRefused() {
-        assertThatThrownBy(() -> Logs.open("embedded:", Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("embedded:", Map.of()))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("embedded:./data");
-        assertThatThrownBy(() -> Logs.open("embedded:a\0b", Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("embedded:a\0b", Map.of()))
                 .isInstanceOf(InvalidConfigurationException.class);
     }
 
     @Test
     void pathThatIsAFile_isRefused() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
-        assertThatThrownBy(() -> Logs.open("embedded:" + file, Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("embedded:" + file, Map.of()))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining(file.toRealPath().toString());
     }
 
     @Test
     void impossibleSettings_areRefused() {
-        assertThatThrownBy(() -> Logs.open(address(), Map.of("embedded.flush", "never")))
+        assertThatThrownBy(() -> LogProviders.open(address(), Map.of("embedded.flush", "never")))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContainingAll("embedded.flush=never", "sync", "os");
-        assertThatThrownBy(() -> Logs.open(address(), Map.of("embedded.tail.cache.bytes", "-1")))
+        assertThatThrownBy(() -> LogProviders.open(address(), Map.of("embedded.tail.cache.bytes", "-1")))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("embedded.tail.cache.bytes=-1");
-        assertThatThrownBy(() -> Logs.open(address(), Map.of("embedded.transaction.max.timeout.ms", "soon")))
+        assertThatThrownBy(() -> LogProviders.open(address(), Map.of("embedded.transaction.max.timeout.ms", "soon")))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("soon");
     }
 
     @Test
     void impossibleRecordLimit_isRefusedWhenTheTopicIsCreated() {
-        try (LogClient log = Logs.open("memory:limits", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:limits", Map.of())) {
             assertThatThrownBy(() -> log.topics().create(new TopicSpec("t", 1, Map.of("max.message.bytes", "many"))))
                     .isInstanceOf(InvalidConfigurationException.class)
                     .hasMessageContainingAll("max.message.bytes=many", "topic t");

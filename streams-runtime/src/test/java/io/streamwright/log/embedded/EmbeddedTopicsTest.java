@@ -3,8 +3,8 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
@@ -16,7 +16,7 @@ final class EmbeddedTopicsTest {
     @Test
     void topicWithMorePartitionsThanFitInMemory_isRefused() {
         // given
-        LogTopics topics = EmbeddedLog.byHand(new FaultyLogStorage(), EmbeddedLogSettings.DEFAULT, new FakeClock())
+        LogAdmin topics = EmbeddedLog.byHand(new FaultyLogStorage(), EmbeddedLogSettings.DEFAULT, new FakeClock())
                 .client()
                 .topics();
         int tooMany = EmbeddedTopics.MAX_PARTITIONS + 1;

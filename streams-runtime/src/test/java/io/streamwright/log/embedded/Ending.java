@@ -2,7 +2,7 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;
 import io.streamwright.log.embedded.execution.WriteSteps;
 import java.util.EnumSet;

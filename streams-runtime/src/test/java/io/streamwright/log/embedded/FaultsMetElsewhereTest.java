@@ -3,9 +3,9 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.batch.BatchBuilder;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdUpdated;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;

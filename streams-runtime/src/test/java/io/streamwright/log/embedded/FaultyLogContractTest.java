@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -28,7 +28,7 @@ final class FaultyLogContractTest extends LogContractTest {
     }
 
     @Override
-    protected LogClient open() {
+    protected EngineLog open() {
         EmbeddedLog opened = EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT, clock);
         return faults.wrap(new EmbeddedLogClient(opened, opened::close));
     }

@@ -3,7 +3,7 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.CommittingProcess.Doing;
 import io.streamwright.log.embedded.execution.FaultPoints;
 import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;

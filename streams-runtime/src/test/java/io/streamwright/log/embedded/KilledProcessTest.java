@@ -3,8 +3,8 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.embedded.CommittingProcess.Doing;
 import io.streamwright.log.embedded.execution.WriteSteps;
 import io.streamwright.process.JavaProcess;
@@ -44,7 +44,7 @@ final class KilledProcessTest {
             List<String> unread = process.kill();
             // then
             int last = Integer.parseInt(unread.isEmpty() ? acknowledged : unread.getLast());
-            try (LogClient log = Logs.open("embedded:" + directory, Map.of())) {
+            try (EngineLog log = LogProviders.open("embedded:" + directory, Map.of())) {
                 NumberedTransactions transactions = new NumberedTransactions(log);
                 transactions.openWriter().close();
                 assertThat(transactions.checkWhole()).isBetween(last, last + 1);
@@ -58,10 +58,10 @@ final class KilledProcessTest {
         JavaProcess process = CommittingProcess.start(directory, WriteSteps.TOGETHER, Doing.COMMIT_FOR_EVER);
         assertThat(process.readLine()).isEqualTo(CommittingProcess.OPEN);
         // then
-        assertThatThrownBy(() -> Logs.open("embedded:" + directory, Map.of()))
+        assertThatThrownBy(() -> LogProviders.open("embedded:" + directory, Map.of()))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContainingAll("in use by process " + process.pid(), directory.toString());
         process.kill();
-        Logs.open("embedded:" + directory, Map.of()).close();
+        LogProviders.open("embedded:" + directory, Map.of()).close();
     }
 }

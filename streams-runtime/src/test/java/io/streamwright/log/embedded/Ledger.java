@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.storage.FlushMode;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import io.streamwright.loop.Clock;
@@ -37,13 +37,13 @@ public final class Ledger {
     private static final int ACCOUNT_COUNT = 20;
     private static final String ID = "ledger";
 
-    private final LogClient log;
+    private final EngineLog log;
     private final TransactionalWriter writer;
     private final GroupMembership member;
     private long committed;
 
     /** Continues the ledger, creating its topics if they are missing. */
-    public Ledger(LogClient log, Map<String, String> journalConfig) {
+    public Ledger(EngineLog log, Map<String, String> journalConfig) {
         this.log = log;
         this.member = log.join(ID);
         log.topics().createIfMissing(new TopicSpec(JOURNAL.topic(), 1, journalConfig));
@@ -110,7 +110,7 @@ public final class Ledger {
         return committed;
     }
 
-    public static List<LogRecord> read(LogClient log, TopicPartition partition) {
+    public static List<LogRecord> read(EngineLog log, TopicPartition partition) {
         List<LogRecord> records = new ArrayList<>();
         CommittedScan.scan(
                 log, partition, log.topics().stableOffsets(Set.of(partition)).get(partition), records::add);
@@ -118,7 +118,7 @@ public final class Ledger {
     }
 
     public static void main(String[] args) {
-        LogClient log = EmbeddedLog.start(
+        EngineLog log = EmbeddedLog.start(
                         RocksLogStorage.open(Path.of(args[0]), FlushMode.SYNC),
                         EmbeddedLogSettings.DEFAULT,
                         Clock.system())

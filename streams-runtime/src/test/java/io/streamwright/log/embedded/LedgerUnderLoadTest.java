@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class LedgerUnderLoadTest {
     void twentyBackups_allOpenWithAnExactLedger() {
         AtomicLong acknowledged = new AtomicLong();
         AtomicBoolean done = new AtomicBoolean();
-        try (LogClient log = Logs.open("embedded:" + root.resolve("live"), Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + root.resolve("live"), Map.of())) {
             Ledger ledger = new Ledger(log, Map.of("retention.bytes", "100000"));
             CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
                 while (!done.get()) {
@@ -54,7 +54,7 @@ final class LedgerUnderLoadTest {
 
     @Test
     void backupIntoAnOccupiedDirectoryOrTheLogItself_isRefused() {
-        try (LogClient log = Logs.open("embedded:" + root.resolve("live"), Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + root.resolve("live"), Map.of())) {
             assertThatThrownBy(() -> log.topics().backup(root)).hasMessageContaining("not an empty directory");
             assertThatThrownBy(() -> log.topics().backup(root.resolve("live/copy")))
                     .hasMessageContaining("inside the log");

@@ -11,13 +11,13 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.storage.DiskUsage;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.KeyValueStore;
@@ -103,7 +103,7 @@ final class LogSoakTest {
         Topology topology = builder.build();
         long[] peaks = new long[10];
         long elapsedMs;
-        try (LogClient log = Logs.open("embedded:" + directory, Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + directory, Map.of())) {
             log.topics().create(new TopicSpec("in", PARTITIONS, RETENTION));
             log.topics().create(new TopicSpec("out", PARTITIONS, RETENTION));
             try (StreamsApp app = start(topology, directory);
@@ -195,7 +195,7 @@ final class LogSoakTest {
         long megabytesPerStage = LongRuns.choose(100, 1_000);
         byte[] value = new byte[1_000];
         SplittableRandom random = new SplittableRandom(1);
-        try (LogClient log = Logs.open("embedded:" + root, Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + root, Map.of())) {
             log.topics().create(new TopicSpec("kept", PARTITIONS, Map.of()));
             log.topics().create(new TopicSpec("other", PARTITIONS, Map.of("retention.bytes", retentionBytes)));
             TransactionalWriter writer = log.openWriter(new WriterOptions("soak", PATIENCE, PATIENCE));

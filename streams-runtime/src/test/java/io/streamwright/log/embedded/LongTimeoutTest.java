@@ -2,13 +2,13 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class LongTimeoutTest {
     private static final Duration LONGEST = Duration.ofSeconds(Long.MAX_VALUE);
     private static final Duration LONG_AGO = Duration.ofSeconds(Long.MIN_VALUE);
 
-    private final LogClient log = EmbeddedLog.byHand(
+    private final EngineLog log = EmbeddedLog.byHand(
                     new FaultyLogStorage(), EmbeddedLogSettings.DEFAULT, new FakeClock())
             .client();
 

@@ -3,9 +3,9 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdUpdated;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;
 import io.streamwright.log.embedded.coordinator.TransactionState;
@@ -106,7 +106,7 @@ final class ManyTransactionalIdsTest {
     }
 
     /** Checks that readers and the group see the committed data, and that no open transaction blocks them. */
-    private static void checkContents(LogClient log, int partitions, IntFunction<TransactionState> stateOf) {
+    private static void checkContents(EngineLog log, int partitions, IntFunction<TransactionState> stateOf) {
         List<Integer> committed = IntStream.range(0, IDS)
                 .filter(id -> COMMITTED.contains(stateOf.apply(id)))
                 .boxed()
@@ -124,7 +124,7 @@ final class ManyTransactionalIdsTest {
                 .isEqualTo(committed.stream().map(DeadLog::consumedBy).collect(Collectors.toSet()));
     }
 
-    private static List<Integer> idsIn(LogClient log, TopicPartition partition) {
+    private static List<Integer> idsIn(EngineLog log, TopicPartition partition) {
         List<Integer> ids = new ArrayList<>();
         long end = log.topics().stableOffsets(Set.of(partition)).get(partition);
         try (LogReader reader = log.openReader(ReaderOptions.DEFAULT)) {

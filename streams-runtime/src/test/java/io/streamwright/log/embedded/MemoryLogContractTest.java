@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ final class MemoryLogContractTest extends LogContractTest {
     private final MemoryLogStorage storage = new MemoryLogStorage("contract");
 
     @Override
-    protected LogClient open() {
+    protected EngineLog open() {
         EmbeddedLog opened = EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT, clock);
         return new EmbeddedLogClient(opened, opened::close);
     }

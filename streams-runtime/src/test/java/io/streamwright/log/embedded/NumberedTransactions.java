@@ -2,14 +2,14 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,10 +39,10 @@ final class NumberedTransactions {
     /** Two such records are more than a batch, so that one is on the log before the transaction ends. */
     private static final int RECORD_BYTES = 33 << 10;
 
-    private final LogClient log;
+    private final EngineLog log;
     private GroupMembership member;
 
-    NumberedTransactions(LogClient log) {
+    NumberedTransactions(EngineLog log) {
         this.log = log;
     }
 

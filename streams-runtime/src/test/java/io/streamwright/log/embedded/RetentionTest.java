@@ -3,14 +3,14 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.execution.LogLimits;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import io.streamwright.log.embedded.storage.PartitionKey;
@@ -37,7 +37,7 @@ final class RetentionTest {
 
     private final FakeClock clock = new FakeClock();
     private final FaultyLogStorage storage = new FaultyLogStorage();
-    private LogClient log;
+    private EngineLog log;
 
     @BeforeEach
     void openWithRecords() {

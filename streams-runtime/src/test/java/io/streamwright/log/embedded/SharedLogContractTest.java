@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
@@ -23,7 +23,7 @@ class SharedLogContractTest extends LogContractTest {
     }
 
     @Override
-    protected LogClient open() {
+    protected EngineLog open() {
         SharedDirectory shared = new SharedDirectory(directory);
         return shared.client(this::openLog, shared::close);
     }

@@ -2,12 +2,12 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class SharedSyncTest {
         FaultyLogStorage storage = new FaultyLogStorage();
         int writers = 20;
         try (EmbeddedLog opened = EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT, new FakeClock())) {
-            LogClient log = opened.client();
+            EngineLog log = opened.client();
             log.topics().create(new TopicSpec("t", 1, Map.of()));
             List<TransactionalWriter> all = new ArrayList<>();
             for (int i = 0; i < writers; i++) {

@@ -2,15 +2,15 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.PartialClient;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 /** The contract with readers and admin calls behind the socket. {@link SocketWriterTest} covers its writers. */
 final class SocketLogContractTest extends SharedLogContractTest {
     @Override
-    protected LogClient open() {
-        LogClient owner = super.open();
-        LogClient remote = new SharedDirectory(directory).client(this::openLog, owner::close);
+    protected EngineLog open() {
+        EngineLog owner = super.open();
+        EngineLog remote = new SharedDirectory(directory).client(this::openLog, owner::close);
         return new PartialClient() {
             @Override
-            public LogTopics topics() {
+            public LogAdmin topics() {
                 return remote.topics();
             }
 
@@ -58,7 +58,7 @@ final class SocketLogContractTest extends SharedLogContractTest {
 
     @Test
     void everyAdminOperationOfTheEmbeddedLog_isForwarded() throws NoSuchMethodException {
-        for (Method method : LogTopics.class.getMethods()) {
+        for (Method method : LogAdmin.class.getMethods()) {
             assertThat(log().topics()
                             .getClass()
                             .getMethod(method.getName(), method.getParameterTypes())

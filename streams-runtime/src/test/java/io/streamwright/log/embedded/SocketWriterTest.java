@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.ConnectionLostException;
@@ -53,7 +53,7 @@ final class SocketWriterTest {
     Path directory;
 
     private SocketServer server;
-    private LogClient client;
+    private EngineLog client;
 
     @BeforeEach
     void start() throws IOException {

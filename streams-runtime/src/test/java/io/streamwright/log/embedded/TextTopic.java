@@ -1,9 +1,9 @@
 package io.streamwright.log.embedded;
 
-import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +18,11 @@ final class TextTopic {
 
     private TextTopic() {}
 
-    static TopicWriter<String, String> writer(LogClient log, String id) {
+    static TopicWriter<String, String> writer(EngineLog log, String id) {
         return TopicWriter.open(log, SPEC.name(), new StringSerializer(), new StringSerializer(), id);
     }
 
-    static TopicReader<String, String> reader(LogClient log) {
+    static TopicReader<String, String> reader(EngineLog log) {
         return TopicReader.open(log, SPEC.name(), new StringDeserializer(), new StringDeserializer());
     }
 

@@ -3,15 +3,15 @@ package io.streamwright.log.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.execution.LogLimits;
 import io.streamwright.log.embedded.execution.LogRequest;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
@@ -44,7 +44,7 @@ final class UnsentRequestTest {
     private final FaultyLogStorage storage = new FaultyLogStorage();
     private final EmbeddedLog opened =
             EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT.with(LIMITS), new FakeClock());
-    private final LogClient log = opened.client();
+    private final EngineLog log = opened.client();
     private TransactionalWriter writer;
     private TransactionalWriter other;
 

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.FreePorts;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.Clock;
 import io.streamwright.testing.LongRuns;
@@ -50,12 +50,12 @@ final class AdminRebootstrapTest {
     @LongRuns.Only
     void allKnownBrokersAreGone_adminClientReturnsToTheBootstrapServers() {
         try (KafkaBroker later = KafkaBroker.start(Map.of())) {
-            try (LogClient direct = Logs.open(later.address(), Map.of())) {
+            try (EngineLog direct = LogProviders.open(later.address(), Map.of())) {
                 direct.topics().create(new TopicSpec("later", 1, Map.of()));
             }
             later.stop();
             try (KafkaBroker first = KafkaBroker.start(Map.of());
-                    LogClient log = Logs.open(first.address() + "," + later.address(), Map.of())) {
+                    EngineLog log = LogProviders.open(first.address() + "," + later.address(), Map.of())) {
                 assertThat(log.topics().names()).isEmpty();
 
                 first.kill();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +24,7 @@ final class BrokerContentsTest {
 
     @Test
     void groupWhoseMemberDidNotLeave_isDeleted() {
-        try (LogClient log = Logs.open(address, Map.of());
+        try (EngineLog log = LogProviders.open(address, Map.of());
                 Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
             log.topics().create(new TopicSpec(NAME, 1, Map.of()));
             joinAndCloseAsStaticMember();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.ClientInstanceIds;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ final class ClientInstanceIdsTest {
 
     @Test
     void clientsThatPushNoMetrics_haveNone() {
-        try (LogClient log = Logs.open("127.0.0.1:9", Map.of("enable.metrics.push", "false"))) {
+        try (EngineLog log = LogProviders.open("127.0.0.1:9", Map.of("enable.metrics.push", "false"))) {
             LogReader reader = log.openReader(ReaderOptions.DEFAULT);
             TopicPartition partition = new TopicPartition("topic", 0);
             reader.assign(Set.of(partition));
@@ -35,7 +35,7 @@ final class ClientInstanceIdsTest {
 
     @Test
     void embeddedLog_hasNone() {
-        try (LogClient log = Logs.open("memory:ids", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:ids", Map.of())) {
             assertThat(log.clientInstanceIds(LIMIT).consumerInstanceIds()).isEmpty();
         }
     }

@@ -9,16 +9,16 @@ import com.google.common.collect.Sets;
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupCommitSupport.Writer;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupCommitSupport.Writer;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
 import java.lang.reflect.Method;
@@ -59,7 +59,7 @@ final class CommitPathTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     private final String address = KafkaBroker.shared().address();
-    private final LogClient other = Logs.open(address, Map.of());
+    private final EngineLog other = LogProviders.open(address, Map.of());
     private final String name = "path-" + UUID.randomUUID();
     private final TopicPartition output = new TopicPartition(name, 0);
     private final WriterOptions options = options(name);
@@ -78,7 +78,7 @@ final class CommitPathTest {
     void foreignTransactionWhereProducersAreHidden_leavesOnlyEarlierIdsInDoubt() {
         write(other.openWriter(options)).commit().join();
         TransactionalWriter foreign = write(other.openWriter(options(name + "-foreign")));
-        try (LogClient log = open(LimitedService.without("describeProducers"))) {
+        try (EngineLog log = open(LimitedService.without("describeProducers"))) {
             GroupCommitSupport support = GroupCommitSupport.of(log);
 
             assertThat(support.settle(Set.of(name), options, name)).containsOnlyKeys(name);
@@ -94,7 +94,7 @@ final class CommitPathTest {
     @ParameterizedTest
     @ValueSource(strings = {"describeProducers", "describeTransactions"})
     void serviceAnswersWithAnUnknownError_idsAreSettledAndFenced(String request) {
-        try (LogClient log = open(LimitedService.failing(UnknownServerException::new, Set.of(request)))) {
+        try (EngineLog log = open(LimitedService.failing(UnknownServerException::new, Set.of(request)))) {
             GroupCommitSupport support = GroupCommitSupport.of(log);
             Writer writer = support.openSharedWriter(options);
             write(writer).abort().join();
@@ -112,7 +112,7 @@ final class CommitPathTest {
         write(other.openWriter(options)).commit().join();
         TransactionalWriter foreign = write(other.openWriter(options(name + "-foreign")));
         Set<String> failing = Sets.newConcurrentHashSet(Set.of("describeProducers"));
-        try (LogClient log = open(LimitedService.failing(UnknownServerException::new, failing))) {
+        try (EngineLog log = open(LimitedService.failing(UnknownServerException::new, failing))) {
             GroupCommitSupport support = GroupCommitSupport.of(log);
             assertThat(support.settle(Set.of(name), options, name)).containsOnlyKeys(name);
 
@@ -137,7 +137,7 @@ final class CommitPathTest {
                 });
             }
         };
-        try (LogClient log = open(clients)) {
+        try (EngineLog log = open(clients)) {
             write(log.openWriter(options)).commit().join();
             log.topics().deleteRecordsBefore(Map.of(output, 1L));
 
@@ -161,7 +161,7 @@ final class CommitPathTest {
                 return producer.get();
             }
         };
-        try (LogClient log = open(clients)) {
+        try (EngineLog log = open(clients)) {
             GroupMembership member = log.join(name);
             Writer writer = GroupCommitSupport.of(log).openSharedWriter(options);
             write(writer).addOffsets(Map.of(late, new OffsetAndMetadata(3)), member);
@@ -207,7 +207,7 @@ final class CommitPathTest {
                 });
             }
         };
-        try (LogClient log = open(clients)) {
+        try (EngineLog log = open(clients)) {
             GroupCommitSupport support = GroupCommitSupport.of(log);
             assertThatThrownBy(() -> support.openSharedWriter(options)).isInstanceOf(TimeoutException.class);
 
@@ -227,8 +227,8 @@ final class CommitPathTest {
         }
     }
 
-    private LogClient open(KafkaClientSupplier clients) {
-        return Logs.open(address, Map.of("default.client.supplier", clients));
+    private EngineLog open(KafkaClientSupplier clients) {
+        return LogProviders.open(address, Map.of("default.client.supplier", clients));
     }
 
     private WriterOptions options(String id) {

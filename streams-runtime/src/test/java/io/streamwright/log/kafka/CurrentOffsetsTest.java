@@ -8,10 +8,10 @@ import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class CurrentOffsetsTest {
     private final String name = "current-" + UUID.randomUUID();
     private final TopicPartition input = new TopicPartition(name, 0);
     private final TopicPartition output = new TopicPartition(name + "-copy", 0);
-    private final LogClient log = Logs.open(address, Map.of());
+    private final EngineLog log = LogProviders.open(address, Map.of());
     private final Admin admin = Admin.create(Map.of("bootstrap.servers", address));
     private final Producer<String, String> producer =
             new KafkaProducer<>(Map.of("bootstrap.servers", address), new StringSerializer(), new StringSerializer());

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class DeferredVisibilityTest {
     private static final int PARTITIONS = 32;
     private static final int ROUNDS = 15;
 
-    private final LogClient log = open();
+    private final EngineLog log = open();
     private String name;
     private List<TopicPartition> partitions;
 
@@ -65,7 +65,7 @@ final class DeferredVisibilityTest {
     /** Restoring a task on another instance depends on this. */
     @Test
     void nextOwnerOfTheId_seesTheCommit() {
-        try (LogClient former = open()) {
+        try (EngineLog former = open()) {
             for (int round = 1; round <= 3; round++) {
                 fill(writer(former)).commit().join();
                 writer(log).close();
@@ -77,7 +77,7 @@ final class DeferredVisibilityTest {
     /** Purging a repartition topic depends on this: nobody may resume at an older offset. */
     @Test
     void committedOffsets_areNeverOlderThanTheCommit() {
-        try (LogClient owner = open()) {
+        try (EngineLog owner = open()) {
             TransactionalWriter writer = writer(owner);
             GroupMembership member = owner.join(name);
             for (int round = 1; round <= ROUNDS; round++) {
@@ -95,17 +95,17 @@ final class DeferredVisibilityTest {
 
     @Test
     void closedClient_leavesItsCommitsVisible() {
-        try (LogClient former = open()) {
+        try (EngineLog former = open()) {
             fill(writer(former)).commit().join();
         }
         assertStable(1);
     }
 
-    private static LogClient open() {
-        return Logs.open(KafkaBroker.shared().address(), Map.of());
+    private static EngineLog open() {
+        return LogProviders.open(KafkaBroker.shared().address(), Map.of());
     }
 
-    private TransactionalWriter writer(LogClient client) {
+    private TransactionalWriter writer(EngineLog client) {
         return client.openWriter(new WriterOptions(
                 name,
                 Duration.ofMinutes(1),

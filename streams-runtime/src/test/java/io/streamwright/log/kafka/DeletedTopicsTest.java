@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.ManualClock;
 import java.time.Duration;
@@ -54,7 +54,7 @@ final class DeletedTopicsTest {
         String address = KafkaBroker.shared().address();
         var topic = new TopicSpec("deleted-and-recreated", 1, Map.of());
         Map<TopicPartition, Long> positions = Map.of(new TopicPartition(topic.name(), 0), 3L);
-        try (LogClient log = Logs.open(address, Map.of());
+        try (EngineLog log = LogProviders.open(address, Map.of());
                 Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address))) {
             var clock = new FastClock(new AtomicLong());
             var deleted = new DeletedTopics(admin, clock, true);

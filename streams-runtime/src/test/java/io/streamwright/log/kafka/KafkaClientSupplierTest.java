@@ -8,9 +8,9 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class KafkaClientSupplierTest {
     @Tag("broker")
     void applicationWithASupplier_getsEveryKindOfClientFromIt(@TempDir Path state) throws Exception {
         String address = KafkaBroker.shared().address();
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().create(new TopicSpec("supplied-in", 1, Map.of()));
             log.topics().create(new TopicSpec("supplied-global", 1, Map.of()));
             log.topics().create(new TopicSpec("supplied-rows-changelog", 1, Map.of("cleanup.policy", "compact")));

@@ -7,16 +7,16 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,13 +54,13 @@ final class KafkaFailureTest {
 
     private String name;
     private TopicPartition partition;
-    private LogClient log;
+    private EngineLog log;
 
     @BeforeEach
     void open(TestInfo test) {
         name = test.getTestMethod().orElseThrow().getName();
         partition = new TopicPartition(name, 0);
-        log = Logs.open(broker.address(), Map.of());
+        log = LogProviders.open(broker.address(), Map.of());
         log.topics().create(new TopicSpec(name, 1, Map.of()));
     }
 
@@ -135,7 +135,7 @@ final class KafkaFailureTest {
         log.topics().create(new TopicSpec(name + "-other", 1, Map.of()));
         Map<String, String> haste =
                 Map.of("producer.delivery.timeout.ms", "2000", "producer.request.timeout.ms", "1000");
-        try (LogClient hasty = Logs.open(broker.address(), haste);
+        try (EngineLog hasty = LogProviders.open(broker.address(), haste);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
             TransactionalWriter writer = hasty.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG));
             begin(writer, "a");
@@ -160,7 +160,7 @@ final class KafkaFailureTest {
     void compressedRecordThatOnlyTheBrokerFindsTooLarge_makesTheTransactionAbortable() {
         log.topics().create(new TopicSpec(name + "-small", 1, Map.of("max.message.bytes", "500")));
         TopicPartition small = new TopicPartition(name + "-small", 0);
-        try (LogClient compressing = Logs.open(broker.address(), Map.of("producer.compression.type", "gzip"))) {
+        try (EngineLog compressing = LogProviders.open(broker.address(), Map.of("producer.compression.type", "gzip"))) {
             TransactionalWriter writer = compressing.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG));
             writer.begin();
             writer.append(small, 1, null, "x".repeat(5_000).getBytes(StandardCharsets.UTF_8), LogRecord.NO_HEADERS);
@@ -181,7 +181,7 @@ final class KafkaFailureTest {
 
     @Test
     void recordAboveTheProducersLimit_isRefused_andTheTransactionContinues() {
-        try (LogClient limited = Logs.open(broker.address(), Map.of("producer.max.request.size", "1000"))) {
+        try (EngineLog limited = LogProviders.open(broker.address(), Map.of("producer.max.request.size", "1000"))) {
             TransactionalWriter writer = limited.openWriter(new WriterOptions(name, Duration.ofMinutes(1), LONG));
             writer.begin();
             assertThatThrownBy(() -> append(writer, "x".repeat(1000)))
@@ -211,7 +211,7 @@ final class KafkaFailureTest {
 
     @Test
     void settingThatCannotWork_isNamed() {
-        assertThatThrownBy(() -> Logs.open(broker.address(), Map.of("admin.security.protocol", "NONSENSE")))
+        assertThatThrownBy(() -> LogProviders.open(broker.address(), Map.of("admin.security.protocol", "NONSENSE")))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("security.protocol");
     }
@@ -244,7 +244,7 @@ final class KafkaFailureTest {
 
     @Test
     void memberElsewhere_isRefusedWithWhoIsThere() {
-        try (LogClient first = Logs.open(broker.address(), Map.of("client.id", "the-first"))) {
+        try (EngineLog first = LogProviders.open(broker.address(), Map.of("client.id", "the-first"))) {
             GroupMembership member = first.join(new MemberOptions(name, Set.of(name), home));
             int generation = member.generation();
 

@@ -3,9 +3,9 @@ package io.streamwright.log.kafka;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -36,12 +36,12 @@ final class KafkaLogContractTest extends LogContractTest {
     }
 
     @Override
-    protected LogClient open() {
+    protected EngineLog open() {
         if (!opened) {
             opened = true;
             BrokerContents.clear(admin);
         }
-        return Logs.open(broker.address(), Map.of());
+        return LogProviders.open(broker.address(), Map.of());
     }
 
     @Override

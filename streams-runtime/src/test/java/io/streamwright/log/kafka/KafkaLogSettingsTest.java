@@ -2,9 +2,9 @@ package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.ReaderOptions.Purpose;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions.Purpose;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.testing.SettingSamples;
 import java.time.Duration;
 import java.util.ArrayList;

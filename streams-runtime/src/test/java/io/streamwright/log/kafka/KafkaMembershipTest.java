@@ -7,9 +7,9 @@ import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class KafkaMembershipTest {
     @Test
     void everyPollIsWoken_memberLooksForKafkaStreamsOnlyUntilItHasJoined(@TempDir Path state) {
         String address = KafkaBroker.shared().address();
-        try (LogClient log = Logs.open(address, Map.of())) {
+        try (EngineLog log = LogProviders.open(address, Map.of())) {
             log.topics().create(new TopicSpec("woken-in", 1, Map.of()));
         }
         var builder = new StreamsBuilder();

@@ -7,7 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;

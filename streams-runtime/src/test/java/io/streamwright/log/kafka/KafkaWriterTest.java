@@ -7,16 +7,16 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ForwardingFuture;
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogErrors;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import java.time.Duration;
 import java.util.Map;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("broker")
 final class KafkaWriterTest {
-    private final LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of());
+    private final EngineLog log = LogProviders.open(KafkaBroker.shared().address(), Map.of());
     private TopicPartition partition;
     private GroupMembership member;
     private GroupCommitSupport.Writer writer;
@@ -117,7 +117,8 @@ final class KafkaWriterTest {
             }
         };
         Duration timeout = Duration.ofMinutes(1);
-        try (LogClient watched = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
+        try (EngineLog watched =
+                        LogProviders.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
                 var paced = watched.openWriter(new WriterOptions("paced", timeout, timeout))) {
             paced.begin();
             for (int record = 0; record < 500_000; record++) {
@@ -131,7 +132,7 @@ final class KafkaWriterTest {
 
     @Test
     void beginThrowsAfterItsEffect_producerIsNotReused() {
-        try (LogClient failing = failingAfter("beginTransaction", new KafkaException("unexpected"))) {
+        try (EngineLog failing = failingAfter("beginTransaction", new KafkaException("unexpected"))) {
             Duration timeout = Duration.ofMinutes(1);
             writer = GroupCommitSupport.of(failing).openSharedWriter(new WriterOptions("begun", timeout, timeout));
             assertThatThrownBy(() -> commitIf(member, 7, () -> true)).hasMessage("unexpected");
@@ -144,7 +145,7 @@ final class KafkaWriterTest {
 
     @Test
     void abortTimesOut_idMustBeReopened() {
-        try (LogClient failing =
+        try (EngineLog failing =
                 failingAfter("abortTransaction", new org.apache.kafka.common.errors.TimeoutException("dropped"))) {
             Duration timeout = Duration.ofMinutes(1);
             TransactionalWriter own = failing.openWriter(new WriterOptions("aborting", timeout, timeout));
@@ -159,7 +160,7 @@ final class KafkaWriterTest {
     }
 
     @SuppressWarnings("unchecked") // a proxy of a generic interface
-    private static LogClient failingAfter(String failing, RuntimeException failure) {
+    private static EngineLog failingAfter(String failing, RuntimeException failure) {
         var clients = new DefaultKafkaClientSupplier() {
             @Override
             public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
@@ -172,7 +173,7 @@ final class KafkaWriterTest {
                 });
             }
         };
-        return Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
+        return LogProviders.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
     }
 
     private static <T> Future<T> counting(Future<T> acknowledgement, AtomicInteger waits) {

@@ -12,13 +12,13 @@ import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.testing.LongRuns;
@@ -58,8 +58,8 @@ final class MarkersOfPredecessorsTest {
     void markersWereSkippedInEveryPartition_successorsWriteThem() {
         try (KafkaBroker broker = KafkaBroker.start(SETTINGS);
                 Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
-                LogClient earlier = Logs.open(broker.address(), Map.of());
-                LogClient log = Logs.open(broker.address(), Map.of())) {
+                EngineLog earlier = LogProviders.open(broker.address(), Map.of());
+                EngineLog log = LogProviders.open(broker.address(), Map.of())) {
             // These create the transaction log, before the peer could get a part of it.
             TransactionalWriter copier = earlier.openWriter(new WriterOptions("copier", LONG, LONG));
 
@@ -101,7 +101,7 @@ final class MarkersOfPredecessorsTest {
         }
     }
 
-    private static void recordDeployment(LogClient log, String address) {
+    private static void recordDeployment(EngineLog log, String address) {
         var config = new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", address));
         var builder = new StreamsBuilder();
         builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
@@ -124,11 +124,11 @@ final class MarkersOfPredecessorsTest {
         writer.flush().join();
     }
 
-    private static long endOfDeployment(LogClient log) {
+    private static long endOfDeployment(EngineLog log) {
         return log.topics().endOffsets(ON_PEER).get(new TopicPartition(DEPLOYMENT, 0));
     }
 
-    private static List<TopicPartition> blocked(LogClient log) {
+    private static List<TopicPartition> blocked(EngineLog log) {
         Map<TopicPartition, Long> ends = log.topics().endOffsets(ON_PEER);
         Map<TopicPartition, Long> stable = log.topics().stableOffsets(ON_PEER);
         return ON_PEER.stream()

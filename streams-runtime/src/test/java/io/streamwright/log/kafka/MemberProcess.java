@@ -1,9 +1,9 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.MemberOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.MemberOptions;
 import io.streamwright.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ final class MemberProcess {
 
     /** Joins, says where it is, and stays: the address, the group, the member's directory. Ends with its input. */
     public static void main(String[] args) throws IOException {
-        try (LogClient log = Logs.open(args[0], Map.of("session.timeout.ms", 45_000))) {
+        try (EngineLog log = LogProviders.open(args[0], Map.of("session.timeout.ms", 45_000))) {
             GroupMembership member = log.join(new MemberOptions(args[1], Set.of(args[1]), Path.of(args[2])));
             System.out.println(member.memberId() + " " + member.generation());
             int ended = System.in.read();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.client.GroupParticipant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

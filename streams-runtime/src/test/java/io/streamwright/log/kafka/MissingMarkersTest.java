@@ -13,16 +13,16 @@ import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.LedgerTopic;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
 import io.streamwright.testing.LongRuns;
@@ -79,7 +79,7 @@ final class MissingMarkersTest {
     private static final int PEER = 2;
 
     private final KafkaBroker broker = KafkaBroker.shared();
-    private final LogClient log = Logs.open(broker.address(), Map.of());
+    private final EngineLog log = LogProviders.open(broker.address(), Map.of());
     private final Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<String> inspectedTopics = new CopyOnWriteArrayList<>();
@@ -146,7 +146,7 @@ final class MissingMarkersTest {
         var both =
                 new WriterOptions("any", LONG, LONG, new WriterLoad(1, ids, Set.of(), false), committing.completion());
         try (KafkaBroker peer = broker.startPeer(PEER, Map.of());
-                LogClient successor = Logs.open(broker.address(), Map.of());
+                EngineLog successor = LogProviders.open(broker.address(), Map.of());
                 Admin refusing = withoutClusterAcl()) {
             KafkaFailures.await(admin.createTopics(ids.stream()
                             .map(id -> new NewTopic(id, Map.of(0, List.of(PEER))))
@@ -380,7 +380,7 @@ final class MissingMarkersTest {
                         Admin.class, misled, (method, _, call) -> method.equals("close") ? null : call.get());
             }
         };
-        try (LogClient own = Logs.open(broker.address(), Map.of("default.client.supplier", clients));
+        try (EngineLog own = LogProviders.open(broker.address(), Map.of("default.client.supplier", clients));
                 TransactionalWriter writer = own.openWriter(options);
                 KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
             KafkaFailures.await(admin.createTopics(Set.of(new NewTopic(id, Map.of(0, List.of(PEER)))))
@@ -419,7 +419,7 @@ final class MissingMarkersTest {
                             .all());
             old.stop();
             old.start();
-            try (LogClient client = Logs.open(old.address(), Map.of());
+            try (EngineLog client = LogProviders.open(old.address(), Map.of());
                     TransactionalWriter committed = client.openWriter(options("committing", Duration.ofSeconds(15)));
                     KafkaBroker peer = old.startPeer(PEER, Map.of())) {
                 TransactionalWriter abandoned = client.openWriter(options("abandoning", Duration.ofSeconds(15)));
@@ -508,7 +508,7 @@ final class MissingMarkersTest {
     @Test
     void commitWhoseMarkersAreWritten_isSettledByOffsetsAlone() {
         WriterOptions options = createTopic("markers-cheap", LONG);
-        try (LogClient noting = openNoting()) {
+        try (EngineLog noting = openNoting()) {
             TransactionalWriter writer = noting.openWriter(options);
             GroupMembership member = noting.join("markers-cheap");
             commitWithOffsets(writer, member);
@@ -524,7 +524,7 @@ final class MissingMarkersTest {
 
     @Test
     void writerOfACommit_settlesItsId_butNotAfterAnAbort() {
-        try (LogClient noting = openNoting()) {
+        try (EngineLog noting = openNoting()) {
             var writer = GroupCommitSupport.of(noting).openSharedWriter(createTopic("markers-own", LONG));
             begin(writer, "committed");
             writer.commit().join();
@@ -550,7 +550,7 @@ final class MissingMarkersTest {
     void recordsAcknowledgedWithoutAnOffset_areSettledByTheCoordinator() {
         WriterOptions options = createTopic("markers-offsetless", LONG);
         hidesOffsets = true;
-        try (LogClient noting = openNoting()) {
+        try (EngineLog noting = openNoting()) {
             TransactionalWriter writer = noting.openWriter(options);
             begin(writer, "committed");
             writer.commit().join();
@@ -567,7 +567,7 @@ final class MissingMarkersTest {
     @Test
     void transactionOpenInThePartitionOfTheOffsets_isLookedUp() {
         WriterOptions options = createTopic("markers-held", LONG);
-        try (LogClient noting = openNoting()) {
+        try (EngineLog noting = openNoting()) {
             GroupMembership member = noting.join("markers-held");
             TransactionalWriter other = log.openWriter(options("markers-holding", LONG));
             other.begin();
@@ -606,7 +606,7 @@ final class MissingMarkersTest {
     }
 
     /** Opens a client whose admin client adds the name of each method that is called to {@link #calls}. */
-    private LogClient openNoting() {
+    private EngineLog openNoting() {
         var clients = new DefaultKafkaClientSupplier() {
             @Override
             public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
@@ -634,7 +634,7 @@ final class MissingMarkersTest {
                 });
             }
         };
-        return Logs.open(broker.address(), Map.of("default.client.supplier", clients));
+        return LogProviders.open(broker.address(), Map.of("default.client.supplier", clients));
     }
 
     private static void commitWithOffsets(TransactionalWriter writer, GroupMembership member) {
@@ -659,7 +659,7 @@ final class MissingMarkersTest {
         TransactionalWriter zombie = log.openWriter(options);
         begin(zombie, "first");
         zombie.commit().join();
-        try (LogClient other = Logs.open(broker.address(), Map.of())) {
+        try (EngineLog other = LogProviders.open(broker.address(), Map.of())) {
             TransactionalWriter successor = other.openWriter(options);
             begin(successor, "second");
             successor.flush().join();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,8 @@ final class NewTopicsTest {
                 return new LaggingAdmin(config);
             }
         };
-        try (LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
+        try (EngineLog log =
+                LogProviders.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
             log.topics().create(TOPIC);
 
             assertThat(log.topics().describe(TOPIC.name())).contains(TOPIC);
@@ -75,7 +76,8 @@ final class NewTopicsTest {
                 };
             }
         };
-        try (LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
+        try (EngineLog log =
+                LogProviders.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients))) {
             log.topics().create(new TopicSpec("bulk-old", 1, Map.of()));
 
             var failures = log.topics()

@@ -6,7 +6,7 @@ import static io.streamwright.log.kafka.ReaderConsumers.MAIN_FETCH_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.RateLimiter;
 import io.streamwright.harness.FreePorts;
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,7 +67,7 @@ final class SlowLinkTest {
                 "SLOW://127.0.0.1:" + linkPort);
         try (var link = new ServerSocket(linkPort, 0, InetAddress.getLoopbackAddress());
                 KafkaBroker broker = KafkaBroker.start(settings, "SLOW://127.0.0.1:" + brokerPort);
-                LogClient log = Logs.open("127.0.0.1:" + linkPort, Map.of());
+                EngineLog log = LogProviders.open("127.0.0.1:" + linkPort, Map.of());
                 LogReader reader = log.openReader(ReaderOptions.DEFAULT)) {
             var _ = threads.submit(() -> accept(link, brokerPort, RateLimiter.create(bytesPerSecond)));
             log.topics().create(new TopicSpec(PARTITION.topic(), 1, Map.of()));

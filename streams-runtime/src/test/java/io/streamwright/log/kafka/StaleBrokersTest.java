@@ -4,8 +4,8 @@ import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class StaleBrokersTest {
     private final ScriptedBroker former = new ScriptedBroker(1, PARTITION.topic());
     private final ScriptedBroker successor = new ScriptedBroker(2, PARTITION.topic());
     private final ScriptedBroker third = new ScriptedBroker(3, PARTITION.topic());
-    private LogClient log;
+    private EngineLog log;
 
     StaleBrokersTest() throws IOException {}
 
@@ -31,7 +31,8 @@ final class StaleBrokersTest {
     void readFromTheFirstLeader() {
         List<ScriptedBroker> all = List.of(former, successor, third);
         all.forEach(broker -> broker.believe(all, former, 10));
-        log = Logs.open(former.address(), Map.of()); // only now, or its first metadata could list a single broker
+        log = LogProviders.open(
+                former.address(), Map.of()); // only now, or its first metadata could list a single broker
         assertThat(endOffset()).isEqualTo(10);
     }
 

@@ -1,8 +1,8 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.KafkaClientSupplier;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -15,7 +15,7 @@ public record WrappedClients(UnaryOperator<KafkaClientSupplier> wrapper) impleme
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         return new KafkaLogClient(
                 new KafkaLogSettings(address, config), wrapper.apply(new BuiltInClients()), Clock.system());
     }

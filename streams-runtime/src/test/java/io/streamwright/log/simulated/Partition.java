@@ -1,8 +1,8 @@
 package io.streamwright.log.simulated;
 
 import com.google.common.collect.Lists;
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.simulated.Transaction.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -11,14 +11,14 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.LogInUseException;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -95,18 +95,18 @@ public final class RestrictedLog {
     }
 
     public LogProvider around(LogProvider provider) {
-        return Proxies.<LogProvider, LogClient>mapping(LogProvider.class, provider, "open", this::around);
+        return Proxies.<LogProvider, EngineLog>mapping(LogProvider.class, provider, "open", this::around);
     }
 
     /** The shared writers of a running application are not restricted. */
-    public LogClient around(LogClient log) {
-        LogTopics topics = Proxies.around(
-                LogTopics.class,
+    public EngineLog around(EngineLog log) {
+        LogAdmin topics = Proxies.around(
+                LogAdmin.class,
                 log.topics(),
                 (method, arguments, call) -> admin(log.topics(), method, arguments, call));
-        return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+        return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
-            case "forBookkeeping" -> around((LogClient) call.get());
+            case "forBookkeeping" -> around((EngineLog) call.get());
             case "openReader" -> around((LogReader) call.get());
             case "join" -> {
                 if (isOpenElsewhere) {
@@ -131,7 +131,7 @@ public final class RestrictedLog {
         });
     }
 
-    private TransactionalWriter around(TransactionalWriter writer, LogTopics topics) {
+    private TransactionalWriter around(TransactionalWriter writer, LogAdmin topics) {
         return Proxies.around(TransactionalWriter.class, writer, (method, arguments, call) -> {
             switch (method) {
                 case "append" -> {
@@ -152,7 +152,7 @@ public final class RestrictedLog {
         });
     }
 
-    private Object admin(LogTopics topics, String method, Object[] arguments, Supplier<Object> call) {
+    private Object admin(LogAdmin topics, String method, Object[] arguments, Supplier<Object> call) {
         Object subject = arguments == null ? null : arguments[0];
         authorize(topics, method, subject);
         if (CHANGES.contains(method)) {
@@ -182,7 +182,7 @@ public final class RestrictedLog {
         };
     }
 
-    private void authorize(LogTopics topics, String method, Object subject) {
+    private void authorize(LogAdmin topics, String method, Object subject) {
         switch (method) {
             case "describe",
                     "partitionCounts",

@@ -1,17 +1,17 @@
 package io.streamwright.log.simulated;
 
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
 import io.streamwright.log.PartialClient;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Network.Loss;
 import io.streamwright.log.simulated.Network.Request;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class SimulatedClient implements PartialClient, GroupCommitSupport 
 
     private final Map<String, Doubt> doubts = new HashMap<>();
     private final Map<String, Set<TopicPartition>> inDoubt = new HashMap<>();
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final AdminConnection proofs;
     private AdminConnection purges;
 
@@ -59,7 +59,7 @@ public final class SimulatedClient implements PartialClient, GroupCommitSupport 
         this.proofs = new AdminConnection(cluster.timeline());
         this.purges = new AdminConnection(cluster.timeline());
         this.topics = Proxies.around(
-                LogTopics.class,
+                LogAdmin.class,
                 cluster.topics(),
                 (method, arguments, call) -> method.equals("deleteRecordsBefore")
                         ? purges.send(cluster.purgesHeldUntilMs(), call)
@@ -140,10 +140,10 @@ public final class SimulatedClient implements PartialClient, GroupCommitSupport 
         return isDead || member == null || (isRunning() && member.isCurrent());
     }
 
-    // ---- LogClient
+    // ---- EngineLog
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return topics;
     }
 

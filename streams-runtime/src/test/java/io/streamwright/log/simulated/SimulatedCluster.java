@@ -1,9 +1,9 @@
 package io.streamwright.log.simulated;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Peers;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.Peers;
 import io.streamwright.log.simulated.Network.Request;
 import io.streamwright.log.simulated.Transaction.Outcome;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ public final class SimulatedCluster {
         return network;
     }
 
-    public LogTopics topics() {
+    public LogAdmin topics() {
         return topics;
     }
 

@@ -1,9 +1,9 @@
 package io.streamwright.log.simulated;
 
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.Peers;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
 import io.streamwright.log.client.MemberExpelledException;
+import io.streamwright.log.client.Peers;
 import java.util.Map;
 import java.util.Optional;
 

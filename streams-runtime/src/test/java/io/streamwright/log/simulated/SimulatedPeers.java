@@ -1,7 +1,7 @@
 package io.streamwright.log.simulated;
 
-import io.streamwright.log.Peers;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.Peers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

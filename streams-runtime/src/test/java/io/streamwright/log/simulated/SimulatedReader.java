@@ -2,9 +2,9 @@ package io.streamwright.log.simulated;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.streamwright.log.simulated;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.PartialTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.OffsetQuery;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

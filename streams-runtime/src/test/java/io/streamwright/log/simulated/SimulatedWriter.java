@@ -2,12 +2,12 @@ package io.streamwright.log.simulated;
 
 import com.google.common.collect.Maps;
 import io.streamwright.errors.UnknownOutcomeException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.WriterCallOrder;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Network.Request;
 import io.streamwright.log.simulated.Transaction.Outcome;
 import java.util.ArrayDeque;

@@ -8,10 +8,10 @@ import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
@@ -116,7 +116,7 @@ final class StateDirectoryTest {
     @Test
     void stateWhoseDeletionWasCutShort_isRestored_andTheRestIsDeleted(
             @TempDir(factory = InMemoryTempDir.class) Path parent) throws Exception {
-        try (LogClient log = Logs.open("memory:deleted-in-part", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:deleted-in-part", Map.of())) {
             log.topics().create(new TopicSpec("rows", 1, Map.of()));
             try (TopicWriter<String, String> writer =
                     TopicWriter.open(log, "rows", new StringSerializer(), new StringSerializer(), "rows-writer")) {

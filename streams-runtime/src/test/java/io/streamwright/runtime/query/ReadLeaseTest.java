@@ -2,7 +2,7 @@ package io.streamwright.runtime.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.GroupMembership;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.query.KeyRead;

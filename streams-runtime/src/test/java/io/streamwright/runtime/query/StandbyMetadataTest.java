@@ -7,8 +7,8 @@ import io.streamwright.ThreadMetadata;
 import io.streamwright.Topology;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.HostInfo;
 import io.streamwright.store.view.TaskView;
@@ -39,7 +39,7 @@ final class StandbyMetadataTest {
         var metadata = new MetadataQueries(null, tasks, new Running(), "app", HostInfo.unavailable());
         var workers = List.of(new WorkerTasks("one", List.of(), Set.of()), new WorkerTasks("two", List.of(), Set.of()));
 
-        try (LogClient log = Logs.open("embedded:" + directory, Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + directory, Map.of())) {
             Set<ThreadMetadata> threads = metadata.workers(workers, log, "client");
 
             assertThat(threads)

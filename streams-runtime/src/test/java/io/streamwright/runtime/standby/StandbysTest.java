@@ -8,7 +8,7 @@ import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TaskCorruptedException;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
@@ -46,7 +46,7 @@ final class StandbysTest {
 
     private final TaskDirectories directories = new TaskDirectories();
     private final FaultyLog faults = new FaultyLog();
-    private final LogClient log = faults.open("memory:standbys", Map.of());
+    private final EngineLog log = faults.open("memory:standbys", Map.of());
     private final HungWorkers hung = new StatusBoard(Clock.system()).hungWorkers();
     private final BlockingQueue<RuntimeException> uncaught = new LinkedBlockingQueue<>();
     private final BlockingQueue<TaskId> openings = new LinkedBlockingQueue<>();

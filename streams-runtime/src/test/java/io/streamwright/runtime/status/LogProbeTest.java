@@ -3,10 +3,10 @@ package io.streamwright.runtime.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.ManualClock;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,7 @@ final class LogProbeTest {
 
     @Test
     void endOffsets_areRequestedEverySecondOnlyWhileWatched_notBecauseTheSummaryReadsThem() {
-        try (LogClient log = Logs.installed().open("memory:log-probe", Map.of())) {
+        try (EngineLog log = LogProviders.installed().open("memory:log-probe", Map.of())) {
             log.topics().create(new TopicSpec("input", 1, Map.of()));
             var probe = new LogProbe(clock);
             probe.start(log, Map.of(new TopicPartition("input", 0), 0L));
@@ -40,7 +40,7 @@ final class LogProbeTest {
 
     @Test
     void deletedTopic_hidesNoOtherPartitionsEndOffset() {
-        try (LogClient log = Logs.installed().open("memory:log-probe-deleted", Map.of())) {
+        try (EngineLog log = LogProviders.installed().open("memory:log-probe-deleted", Map.of())) {
             log.topics().create(new TopicSpec("input", 1, Map.of()));
             var probe = new LogProbe(clock);
 
@@ -75,15 +75,15 @@ final class LogProbeTest {
         assertThat(probe.outageMs()).hasValue(10_000);
     }
 
-    private static LogClient logWith(Executor calls) {
-        LogTopics topics = Reflection.newProxy(
-                LogTopics.class,
+    private static EngineLog logWith(Executor calls) {
+        LogAdmin topics = Reflection.newProxy(
+                LogAdmin.class,
                 (proxy, method, arguments) -> Map.of(
                         AVAILABLE,
                         CompletableFuture.completedFuture(0L),
                         UNAVAILABLE,
                         CompletableFuture.failedFuture(new TimeoutException("no leader"))));
         return Reflection.newProxy(
-                LogClient.class, (proxy, method, arguments) -> method.getName().equals("topics") ? topics : calls);
+                EngineLog.class, (proxy, method, arguments) -> method.getName().equals("topics") ? topics : calls);
     }
 }

@@ -2,8 +2,8 @@ package io.streamwright.runtime.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.loop.SteppedLoops;
 import io.streamwright.runtime.query.LocalTasks;
@@ -24,7 +24,7 @@ final class StatusLoopTest {
             clock.setMs(1_000);
             throw new NoClassDefFoundError("a reporter's class");
         };
-        try (LogClient log = Logs.installed().open("memory:status-loop", Map.of());
+        try (EngineLog log = LogProviders.installed().open("memory:status-loop", Map.of());
                 HungWorkers.Watch watch = board.hungWorkers().watch("worker", 1_000, Path.of("state"))) {
             Warnings.infoOf(HungWorkers.class, hangs -> {
                 try (var loops = new SteppedLoops()) {

@@ -3,7 +3,7 @@ package io.streamwright.runtime.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.testing.Warnings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -121,8 +121,8 @@ final class RecordPurgeTest {
         }
     }
 
-    private LogTopics topics() {
-        return Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+    private LogAdmin topics() {
+        return Reflection.newProxy(LogAdmin.class, (proxy, method, arguments) -> {
             assertThat(method.getName()).isEqualTo("deleteRecordsBefore");
             requests.add(arguments[0]);
             if (fails) {

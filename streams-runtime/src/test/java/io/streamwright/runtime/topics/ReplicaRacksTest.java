@@ -3,9 +3,9 @@ package io.streamwright.runtime.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.harness.broker.KafkaBroker;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ final class ReplicaRacksTest {
 
     @Test
     void racksAreThoseOfTheBrokersThatHaveReplicas() {
-        try (LogClient log = Logs.open(broker.address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(broker.address(), Map.of())) {
             log.topics().create(new TopicSpec("in-racks", 2, Map.of()));
             TopicPartition second = new TopicPartition("in-racks", 1);
 
@@ -33,7 +33,7 @@ final class ReplicaRacksTest {
 
     @Test
     void whatIsNotTold_isUnknown() {
-        try (LogClient log = Logs.open(broker.address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(broker.address(), Map.of())) {
             TopicPartition missing = new TopicPartition("no-such-topic", 0);
 
             assertThat(ReplicaRacks.of(log.topics(), List.of(missing)).apply(missing))
@@ -43,7 +43,7 @@ final class ReplicaRacksTest {
 
     @Test
     void embeddedLog_knowsNoRacks() {
-        try (LogClient log = Logs.open("memory:replica-racks", Map.of())) {
+        try (EngineLog log = LogProviders.open("memory:replica-racks", Map.of())) {
             log.topics().create(new TopicSpec("in-racks", 1, Map.of()));
             TopicPartition partition = new TopicPartition("in-racks", 0);
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.Strictness;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.loop.BlockingCalls;
+import io.streamwright.settings.Strictness;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,13 +27,12 @@ final class TopicSetupTest {
     private final CompletableFuture<Object> demandEnds = new CompletableFuture<>();
     private final AtomicInteger demands = new AtomicInteger();
     private final BlockingCalls calls = new BlockingCalls("lookups");
-    private final LogTopics topics = fake(
-            LogTopics.class,
-            Map.of("areMadeByOthers", () -> true, "partitionCounts", () -> partitions, "demand", () -> {
+    private final LogAdmin topics = fake(
+            LogAdmin.class, Map.of("areMadeByOthers", () -> true, "partitionCounts", () -> partitions, "demand", () -> {
                 demands.incrementAndGet();
                 return demandEnds.join();
             }));
-    private final LogClient log = fake(LogClient.class, Map.of("topics", () -> topics, "blockingCalls", () -> calls));
+    private final EngineLog log = fake(EngineLog.class, Map.of("topics", () -> topics, "blockingCalls", () -> calls));
     private final Function<String, IntSupplier> lookup =
             new TopicSetup(log, false, 1, Strictness.LENIENT).outputLookup();
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.Checkpoint;
@@ -87,11 +87,11 @@ final class WithoutHardLinksTest {
     }
 
     private static void backUp(Path directory) {
-        try (LogClient log = Logs.open("embedded:" + directory.resolve("log"), Map.of())) {
+        try (EngineLog log = LogProviders.open("embedded:" + directory.resolve("log"), Map.of())) {
             log.topics().create(new TopicSpec("in", 1, Map.of()));
             log.topics().backup(directory.resolve("backup"));
         }
-        try (LogClient copy = Logs.open("embedded:" + directory.resolve("backup"), Map.of())) {
+        try (EngineLog copy = LogProviders.open("embedded:" + directory.resolve("backup"), Map.of())) {
             assertThat(copy.topics().names()).containsExactly("in");
         }
     }

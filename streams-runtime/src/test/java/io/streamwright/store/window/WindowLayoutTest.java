@@ -2,9 +2,9 @@ package io.streamwright.store.window;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.state.BuiltInSessionStore;
-import io.streamwright.state.BuiltInWindowStore;
-import io.streamwright.state.StoreLocation;
+import io.streamwright.state.spec.BuiltInSessionStore;
+import io.streamwright.state.spec.BuiltInWindowStore;
+import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.List;

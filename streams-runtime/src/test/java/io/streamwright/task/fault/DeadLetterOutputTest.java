@@ -3,8 +3,8 @@ package io.streamwright.task.fault;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.output.TransactionOutput;

@@ -2,8 +2,8 @@ package io.streamwright.task.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package io.streamwright.task.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
@@ -30,15 +30,15 @@ final class InputTopicIdsTest {
     private static final TopicPartition INPUT = new TopicPartition("in", 0);
 
     private final InputQueue queue = new InputQueue(INPUT, null);
-    private LogClient log;
+    private EngineLog log;
     private TaskInputs inputs;
     private boolean failsToDescribe;
 
     @BeforeEach
     void openTask(@TempDir Path directory) {
-        log = Logs.open("embedded:" + directory, Map.of());
+        log = LogProviders.open("embedded:" + directory, Map.of());
         create();
-        var lookups = new PartitionLookups(Proxies.mapping(LogClient.class, log, "topics", this::failing));
+        var lookups = new PartitionLookups(Proxies.mapping(EngineLog.class, log, "topics", this::failing));
         inputs = new TaskInputs(
                 new TaskId(0, 0),
                 new InputQueues(List.of(queue), 0),
@@ -103,8 +103,8 @@ final class InputTopicIdsTest {
         log.topics().create(new TopicSpec(INPUT.topic(), 1, Map.of()));
     }
 
-    private LogTopics failing(LogTopics topics) {
-        return Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+    private LogAdmin failing(LogAdmin topics) {
+        return Proxies.around(LogAdmin.class, topics, (method, arguments, call) -> {
             if (failsToDescribe && method.equals("topicIds")) {
                 throw new TimeoutException("no broker responds");
             }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.OutputPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.log.client.OutputPartitioner;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.HashMap;

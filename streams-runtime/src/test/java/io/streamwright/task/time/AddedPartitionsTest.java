@@ -3,7 +3,7 @@ package io.streamwright.task.time;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +17,7 @@ class AddedPartitionsTest {
     @ParameterizedTest
     @CsvSource({"0, 20", "1, 20", "2, 40", "100, 120"})
     void minuteOfReadings_describesTheTopicsAsOftenAsTimeAdvances(int eventMsPerMs, int expected) {
-        LogTopics topics = Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+        LogAdmin topics = Reflection.newProxy(LogAdmin.class, (proxy, method, arguments) -> {
             descriptions++;
             return COUNTS;
         });

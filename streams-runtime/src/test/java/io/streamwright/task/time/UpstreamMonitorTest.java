@@ -12,11 +12,11 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
@@ -112,7 +112,7 @@ class UpstreamMonitorTest {
                 "app",
                 new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs, true),
                 Reflection.newProxy(
-                        LogClient.class,
+                        EngineLog.class,
                         (proxy, method, arguments) -> method.getName().equals("topics") ? topics() : isThrottled),
                 clock,
                 () -> rebalances++,
@@ -598,8 +598,8 @@ class UpstreamMonitorTest {
         return new TopicPartition("in", partition);
     }
 
-    private LogTopics topics() {
-        return Reflection.newProxy(LogTopics.class, (proxy, method, arguments) -> {
+    private LogAdmin topics() {
+        return Reflection.newProxy(LogAdmin.class, (proxy, method, arguments) -> {
             if (failure != null) {
                 throw failure;
             }

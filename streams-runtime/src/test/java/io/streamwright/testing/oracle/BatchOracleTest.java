@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.KafkaNames;
@@ -73,7 +73,7 @@ final class BatchOracleTest {
     void severalWorkers_getSeveralLanes(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
         Set<Feature> only = Set.of(Feature.SEVERAL_WORKERS);
         var producers = new AtomicInteger();
-        UnaryOperator<LogClient> counting = log -> Defect.withSupport(
+        UnaryOperator<EngineLog> counting = log -> Defect.withSupport(
                 log,
                 support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", writer -> {
                     producers.incrementAndGet();

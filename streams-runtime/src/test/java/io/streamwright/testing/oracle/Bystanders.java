@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.StreamsBuilder;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;

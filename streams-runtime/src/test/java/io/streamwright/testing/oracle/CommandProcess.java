@@ -2,13 +2,13 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.control.Requests;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
@@ -98,12 +98,12 @@ final class CommandProcess {
     }
 
     /** Returns a log whose group is in use, even if all instances are about to start again. */
-    LogProvider log(UnaryOperator<LogClient> wrapper) {
+    LogProvider log(UnaryOperator<EngineLog> wrapper) {
         return Proxies.mapping(
                 LogProvider.class,
                 app.logOfTools(this::connect),
                 "open",
-                (LogClient log) -> Proxies.around(LogClient.class, wrapper.apply(log), (method, arguments, call) -> {
+                (EngineLog log) -> Proxies.around(EngineLog.class, wrapper.apply(log), (method, arguments, call) -> {
                     if (method.equals("join")) {
                         throw new GroupMaxSizeReachedException("the group has members");
                     }
@@ -111,9 +111,9 @@ final class CommandProcess {
                 }));
     }
 
-    private LogClient connect(LogClient log) {
-        LogTopics topics = Proxies.around(
-                LogTopics.class,
+    private EngineLog connect(EngineLog log) {
+        LogAdmin topics = Proxies.around(
+                LogAdmin.class,
                 log.topics(),
                 (method, arguments, call) -> send(method, () -> {
                     Object response = withRetries(call);
@@ -127,7 +127,7 @@ final class CommandProcess {
                             ? OptionalLong.of(0)
                             : response;
                 }));
-        return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+        return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
             case "topics" -> topics;
             case "openReader" -> around((LogReader) call.get());
             case "openWriter" -> around((TransactionalWriter) send(method, () -> withRetries(call)));

@@ -11,17 +11,17 @@ import io.streamwright.change.replay.ReplayTopic;
 import io.streamwright.change.shadow.HeldRecords;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Entry;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupCommitSupport.Writer;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupCommitSupport.Writer;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.task.input.CommittedTime;
@@ -88,11 +88,11 @@ enum Defect {
     /** A start takes the history for empty, so its dead letters seem older than all restores. */
     START_LOSES_ITS_PLACE_IN_THE_HISTORY;
 
-    LogClient plantIn(LogClient log) {
+    EngineLog plantIn(EngineLog log) {
         return switch (this) {
             case OFFSETS_LEFT_OUT -> withWriters(log, Defect::leavingOutOffsets);
             case COMMIT_SENT_AFTER_ITS_TASK_MOVED ->
-                Proxies.mapping(LogClient.class, log, "join", Defect::neverExpelled);
+                Proxies.mapping(EngineLog.class, log, "join", Defect::neverExpelled);
             case STORE_COMMITTED_BEFORE_ITS_TRANSACTION ->
                 withWriters(log, writer -> reportingEarly(writer, log.topics()));
             case ID_REUSED_OVER_A_SKIPPED_MARKER ->
@@ -107,12 +107,12 @@ enum Defect {
             }
             case PRODUCER_REUSED_WITH_ABORTED_OFFSETS ->
                 withWriters(log, writer -> Proxies.mapping(Writer.class, writer, "isReusable", any -> true));
-            case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
+            case WATERMARK_GOES_BACK -> Proxies.mapping(EngineLog.class, log, "topics", Defect::forgettingTimes);
             case NO_SECOND_READING -> repeatingFirstReadings(log);
             case CLOCKS_NOT_ALIGNED -> SwitchDefects.plant(log, Defect::hidingOperatorTimes);
             case RESUMED_BEFORE_ALL_ARE_LIVE ->
                 Proxies.mapping(
-                        LogClient.class,
+                        EngineLog.class,
                         log,
                         "openWriter",
                         (TransactionalWriter writer) -> resumingWhenLive(writer, log));
@@ -122,7 +122,7 @@ enum Defect {
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->
                 Proxies.around(
-                        LogClient.class,
+                        EngineLog.class,
                         log,
                         (method, arguments, call) -> method.equals("openReader")
                                         && ((ReaderOptions) arguments[0]).purpose() == ReaderOptions.Purpose.RESTORE
@@ -136,21 +136,21 @@ enum Defect {
     }
 
     /** Answers the requests of {@code LiveCapture.isUnchanged} with the last responses to the same requests. */
-    private static LogClient repeatingFirstReadings(LogClient log) {
+    private static EngineLog repeatingFirstReadings(EngineLog log) {
         Map<List<Object>, Object> responses = new HashMap<>();
-        LogTopics topics = Proxies.around(LogTopics.class, log.topics(), (method, arguments, call) -> {
+        LogAdmin topics = Proxies.around(LogAdmin.class, log.topics(), (method, arguments, call) -> {
             List<Object> request = Lists.asList(method, arguments == null ? new Object[0] : arguments);
             if (!isWithin("isUnchanged")) {
                 responses.put(request, call.get());
             }
             return responses.get(request);
         });
-        return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
+        return Proxies.mapping(EngineLog.class, log, "topics", any -> topics);
     }
 
-    private static LogTopics hidingOperatorTimes(LogTopics topics) {
+    private static LogAdmin hidingOperatorTimes(LogAdmin topics) {
         return Proxies.mapping(
-                LogTopics.class,
+                LogAdmin.class,
                 topics,
                 "committedOffsets",
                 (Map<TopicPartition, OffsetAndMetadata> offsets) ->
@@ -166,7 +166,7 @@ enum Defect {
     }
 
     /** Ends the cut in the transaction that makes the shadow live, and the command before its next one. */
-    private static TransactionalWriter resumingWhenLive(TransactionalWriter writer, LogClient log) {
+    private static TransactionalWriter resumingWhenLive(TransactionalWriter writer, EngineLog log) {
         var hasResumed = new AtomicBoolean();
         return Proxies.around(TransactionalWriter.class, writer, (method, arguments, call) -> {
             if (method.equals("begin") && hasResumed.get()) {
@@ -194,10 +194,10 @@ enum Defect {
     }
 
     /** Writes the replayed records of some topics to those topics, instead of queueing them. */
-    private static LogClient appendingReplays(LogClient log, Predicate<String> topics) {
+    private static EngineLog appendingReplays(EngineLog log, Predicate<String> topics) {
         var replays = new ReplayTopic("app");
         return Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "openWriter",
                 (TransactionalWriter writer) ->
@@ -245,12 +245,12 @@ enum Defect {
                         .toList());
     }
 
-    static LogClient withSupport(LogClient log, UnaryOperator<GroupCommitSupport> change) {
+    static EngineLog withSupport(EngineLog log, UnaryOperator<GroupCommitSupport> change) {
         return Proxies.mapping(
-                LogClient.class, log, "groupCommit", (Optional<GroupCommitSupport> support) -> support.map(change));
+                EngineLog.class, log, "groupCommit", (Optional<GroupCommitSupport> support) -> support.map(change));
     }
 
-    private static LogClient withWriters(LogClient log, UnaryOperator<Writer> change) {
+    private static EngineLog withWriters(EngineLog log, UnaryOperator<Writer> change) {
         return withSupport(
                 log, support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", change));
     }
@@ -270,7 +270,7 @@ enum Defect {
         return Proxies.mapping(GroupMembership.class, membership, "memberSince", any -> 0);
     }
 
-    private static Writer reportingEarly(Writer writer, LogTopics topics) {
+    private static Writer reportingEarly(Writer writer, LogAdmin topics) {
         Set<TopicPartition> written = new HashSet<>();
         return Proxies.around(Writer.class, writer, (method, arguments, call) -> {
             Object result = call.get();
@@ -285,9 +285,9 @@ enum Defect {
         });
     }
 
-    private static LogTopics forgettingTimes(LogTopics topics) {
+    private static LogAdmin forgettingTimes(LogAdmin topics) {
         return Proxies.mapping(
-                LogTopics.class,
+                LogAdmin.class,
                 topics,
                 "committedOffsets",
                 (Map<TopicPartition, OffsetAndMetadata> offsets) ->

@@ -2,7 +2,6 @@ package io.streamwright.testing.oracle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
@@ -10,6 +9,7 @@ import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.log.LogRecord;
+import io.streamwright.settings.Dialect;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;

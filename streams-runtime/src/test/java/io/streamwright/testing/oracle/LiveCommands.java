@@ -6,7 +6,7 @@ import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.drain.DrainException;
 import io.streamwright.drain.SimulatedDrain;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
@@ -39,7 +39,7 @@ final class LiveCommands {
     private final Path directory;
     private final Consumer<Situation> met;
     private final DrainAudit drains;
-    private final UnaryOperator<LogClient> lookups;
+    private final UnaryOperator<EngineLog> lookups;
 
     private int savepoints;
     private boolean isBusy;

@@ -7,8 +7,8 @@ import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.change.command.Question;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.runtime.SimulatedApp;
@@ -125,7 +125,7 @@ final class Operators {
 
     /** Leaves out the records of producers, scratch topics, and a ledger or deployment topic that is still empty. */
     private Map<String, Object> contents() {
-        LogTopics topics = app.cluster().topics();
+        LogAdmin topics = app.cluster().topics();
         Map<String, Object> contents = new TreeMap<>();
         topics.lastCommittedOffsets(app.id())
                 .forEach((partition, offset) -> contents.put("offset of " + partition, offset));

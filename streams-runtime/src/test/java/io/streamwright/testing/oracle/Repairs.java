@@ -7,7 +7,7 @@ import com.google.common.collect.Iterables;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.Question;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.replay.SimulatedReplay;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
 import io.streamwright.shadow.ComparedOutput;
@@ -84,7 +84,7 @@ record ShadowCommands(SimulatedApp app) {
 
     /** Runs the command with the settings of one application, as a dry run and then twice. */
     void clearUp(SimulatedApp named, SimulatedApp ended) {
-        LogTopics topics = app.cluster().topics();
+        LogAdmin topics = app.cluster().topics();
         app.runUntil("the sessions have ended", () -> app.cluster().isAvailable() && !topics.hasMembers(ended.id()));
         app.cluster().writeSkippedMarkers(); // no instance is left to repair that of its last commit
         ShadowCleanup command = ShadowCleanup.of(named.settingsOfTools(), app.logOfTools());

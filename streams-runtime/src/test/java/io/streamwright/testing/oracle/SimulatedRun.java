@@ -1,8 +1,8 @@
 package io.streamwright.testing.oracle;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.testing.TestRecord;
@@ -111,7 +111,7 @@ final class SimulatedRun implements AutoCloseable {
     }
 
     /** Puts a wrapper between each instance and the cluster. */
-    void plant(UnaryOperator<LogClient> defect) {
+    void plant(UnaryOperator<EngineLog> defect) {
         app.wrapInstances(defect);
     }
 

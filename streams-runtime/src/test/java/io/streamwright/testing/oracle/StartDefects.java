@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.Subscription;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import java.util.HashSet;
 import java.util.List;
@@ -22,12 +22,12 @@ import org.apache.kafka.common.TopicPartition;
 final class StartDefects {
     private StartDefects() {}
 
-    static LogClient plant(LogClient log, UnaryOperator<LogClient> defect) {
-        LogClient changed = defect.apply(log.forBookkeeping());
-        return Proxies.mapping(LogClient.class, log, "forBookkeeping", any -> changed);
+    static EngineLog plant(EngineLog log, UnaryOperator<EngineLog> defect) {
+        EngineLog changed = defect.apply(log.forBookkeeping());
+        return Proxies.mapping(EngineLog.class, log, "forBookkeeping", any -> changed);
     }
 
-    static LogClient keepingTheFirstReading(LogClient log) {
+    static EngineLog keepingTheFirstReading(EngineLog log) {
         Set<Long> verified = new HashSet<>();
         return showing(log, record -> {
             if (Defect.isWithin("checkDeployment")) {
@@ -37,22 +37,22 @@ final class StartDefects {
         });
     }
 
-    static LogClient hidingDrains(LogClient log) {
+    static EngineLog hidingDrains(EngineLog log) {
         return showing(log, record -> !new String(record.key(), UTF_8).endsWith("drain"));
     }
 
-    static LogClient withEmptyHistory(LogClient log) {
-        LogTopics topics = Proxies.mapping(
-                LogTopics.class,
+    static EngineLog withEmptyHistory(EngineLog log) {
+        LogAdmin topics = Proxies.mapping(
+                LogAdmin.class,
                 log.topics(),
                 "endOffsets",
                 (Map<TopicPartition, Long> ends) ->
                         Defect.isWithin("lookUpHistory") ? Maps.transformValues(ends, end -> 0L) : ends);
-        return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
+        return Proxies.mapping(EngineLog.class, log, "topics", any -> topics);
     }
 
     /** Hides the other entries from the steps that check and record the deployment. */
-    private static LogClient showing(LogClient log, Predicate<LogRecord> entries) {
+    private static EngineLog showing(EngineLog log, Predicate<LogRecord> entries) {
         UnaryOperator<FetchedRecords> filter =
                 fetched -> fetched.partition().topic().endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)
                         ? new FetchedRecords(
@@ -61,7 +61,7 @@ final class StartDefects {
                                 fetched.nextOffset())
                         : fetched;
         return Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "openReader",
                 (LogReader reader) -> Defect.isWithin("checkDeployment") || Defect.isWithin("recordDeployment")

@@ -2,11 +2,11 @@ package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.Transaction;
@@ -228,8 +228,8 @@ final class StoreAudit implements AutoCloseable {
         return Bytes.wrap(hasNonce ? Arrays.copyOf(value, value.length - Long.BYTES) : value);
     }
 
-    private LogClient watchRestores(LogClient client, Map<TopicPartition, Verified> ofInstance) {
-        return Proxies.around(LogClient.class, client, (method, arguments, call) -> {
+    private EngineLog watchRestores(EngineLog client, Map<TopicPartition, Verified> ofInstance) {
+        return Proxies.around(EngineLog.class, client, (method, arguments, call) -> {
             boolean restores = method.equals("openReader")
                     && ((ReaderOptions) arguments[0]).purpose() == ReaderOptions.Purpose.RESTORE;
             return restores ? watchSeeks((LogReader) call.get(), ofInstance) : call.get();

@@ -3,11 +3,11 @@ package io.streamwright.testing.oracle;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.OperatorTime;
@@ -24,19 +24,19 @@ final class SwitchDefects {
     private SwitchDefects() {}
 
     /** Changes the client of a switch, and no other. */
-    static LogClient plant(LogClient log, UnaryOperator<LogTopics> change) {
+    static EngineLog plant(EngineLog log, UnaryOperator<LogAdmin> change) {
         return Defect.isWithin("openEvenIfRunning") && Defect.isWithin("use")
-                ? Proxies.mapping(LogClient.class, log, "topics", change)
+                ? Proxies.mapping(EngineLog.class, log, "topics", change)
                 : log;
     }
 
-    static LogClient hidingTiming(LogClient log) {
+    static EngineLog hidingTiming(EngineLog log) {
         return plant(log, topics -> hidingTiming(hidingTiming(topics, "committedOffsets"), "lastCommittedOffsets"));
     }
 
-    private static LogTopics hidingTiming(LogTopics topics, String method) {
+    private static LogAdmin hidingTiming(LogAdmin topics, String method) {
         return Proxies.mapping(
-                LogTopics.class,
+                LogAdmin.class,
                 topics,
                 method,
                 (Map<TopicPartition, OffsetAndMetadata> offsets) ->
@@ -49,18 +49,18 @@ final class SwitchDefects {
     }
 
     /** Hides both the losses that a shadow has recorded, and those that the switch looks for. */
-    static LogClient hidingLostInput(LogClient log) {
+    static EngineLog hidingLostInput(EngineLog log) {
         return plant(
                 emptying(log, "partial"),
                 topics -> Proxies.around(
-                        LogTopics.class,
+                        LogAdmin.class,
                         topics,
                         (method, arguments, call) ->
                                 method.equals("intactEndOffset") ? OptionalLong.of((long) arguments[2]) : call.get()));
     }
 
     /** Empties a field in the records that describe a shadow. */
-    static LogClient emptying(LogClient log, String field) {
+    static EngineLog emptying(EngineLog log, String field) {
         UnaryOperator<LogRecord> change = record -> record.value() == null
                 ? record
                 : new LogRecord(
@@ -72,7 +72,7 @@ final class SwitchDefects {
                                 .getBytes(ISO_8859_1),
                         record.headers());
         return Proxies.mapping(
-                LogClient.class,
+                EngineLog.class,
                 log,
                 "openReader",
                 (LogReader reader) -> Proxies.mapping(

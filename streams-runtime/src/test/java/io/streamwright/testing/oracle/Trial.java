@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.Violation;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Lineage.Trait;
@@ -24,7 +24,7 @@ final class Trial {
 
     private final Choices choices;
     private final Path directory;
-    private final UnaryOperator<LogClient> defect;
+    private final UnaryOperator<EngineLog> defect;
     private final List<Object> history = new ArrayList<>();
 
     private final Tally tally;
@@ -40,7 +40,7 @@ final class Trial {
         }
     }
 
-    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect, Tally tally) {
+    private Trial(Choices choices, Path directory, UnaryOperator<EngineLog> defect, Tally tally) {
         this.tally = tally;
         this.defect = defect;
         this.choices = choices;
@@ -52,12 +52,12 @@ final class Trial {
     }
 
     /** Runs a trial whose simulated instances reach the cluster through a wrapper. */
-    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect) throws IOException {
+    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<EngineLog> defect) throws IOException {
         return run(choices, directory, defect, new Tally());
     }
 
     /** Also counts its situations, actions and excuses. */
-    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect, Tally tally)
+    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<EngineLog> defect, Tally tally)
             throws IOException {
         var trial = new Trial(choices, directory, defect, tally);
         try {

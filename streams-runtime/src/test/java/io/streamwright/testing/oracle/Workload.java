@@ -1,6 +1,6 @@
 package io.streamwright.testing.oracle;
 
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.testing.oracle.Batch.Event;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,17 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.errors.UnknownOutcomeException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupCommitSupport.Writer;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterLoad;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupCommitSupport.Writer;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterLoad;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Network.Fault;
 import io.streamwright.log.simulated.Network.Loss;
 import io.streamwright.log.simulated.Network.Request;
@@ -427,7 +427,7 @@ class CommitterTest {
                     mayCommit.set((BooleanSupplier) arguments[0]);
                     return reply.copy();
                 }),
-                topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+                topics -> Proxies.around(LogAdmin.class, topics, (method, arguments, call) -> {
                     var asking = new Thread(() -> isDecided.set(mayCommit.get().getAsBoolean()));
                     asking.start();
                     while (asking.isAlive() && asking.getState() != Thread.State.BLOCKED) {
@@ -555,7 +555,7 @@ class CommitterTest {
         return joinWith(supports, topics -> topics);
     }
 
-    private SteppedCommitters joinWith(UnaryOperator<GroupCommitSupport> supports, UnaryOperator<LogTopics> topics) {
+    private SteppedCommitters joinWith(UnaryOperator<GroupCommitSupport> supports, UnaryOperator<LogAdmin> topics) {
         var instance = new SteppedCommitters(cluster, "instance", directory, member -> member, supports, topics);
         runUntil(cluster::isGroupStable);
         return instance;

@@ -2,7 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.CommitResult;
+import io.streamwright.log.client.CommitResult;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;

@@ -6,9 +6,9 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
@@ -69,7 +69,7 @@ final class OwnCommitterTest {
             app.createTopic("out", 1);
             SimulatedInstance instance = app.instances().get(0);
             instance.wrapClients(log -> Proxies.mapping(
-                    LogClient.class,
+                    EngineLog.class,
                     log,
                     "groupCommit",
                     (Optional<GroupCommitSupport> support) -> support.map(real -> denyingSpares(real, denials))));

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkFile;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.disk.WaitingWrite;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorResponse;
-import io.streamwright.log.CompressorSize;
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.GroupParticipant;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.CompressorSize;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.WriterLoad;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.log.simulated.Timeline;
@@ -49,7 +49,7 @@ final class SteppedCommitters {
             Path directory,
             UnaryOperator<GroupMembership> members,
             UnaryOperator<GroupCommitSupport> supports,
-            UnaryOperator<LogTopics> topics) {
+            UnaryOperator<LogAdmin> topics) {
         client = cluster.connect(instance);
         clock = cluster.timeline();
         var settings = new CommitterSettings(

@@ -1,7 +1,7 @@
 package io.streamwright.examples.handlers.coordinator;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.EmbeddedLogSettings;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
@@ -56,7 +56,7 @@ public final class FaultyCoordinator implements LogProvider, AutoCloseable {
     }
 
     @Override
-    public LogClient open(String address, Map<String, ?> config) {
+    public EngineLog open(String address, Map<String, ?> config) {
         return log.client();
     }
 

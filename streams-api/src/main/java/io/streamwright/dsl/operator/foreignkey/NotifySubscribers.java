@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.foreignkey;
 
-import io.streamwright.Dialect;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
@@ -9,6 +8,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Dialect;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;

@@ -1,11 +1,11 @@
 package io.streamwright.dsl.operator.foreignkey;
 
-import io.streamwright.Dialect;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.settings.Dialect;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;

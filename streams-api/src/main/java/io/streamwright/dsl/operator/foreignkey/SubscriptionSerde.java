@@ -1,7 +1,7 @@
 package io.streamwright.dsl.operator.foreignkey;
 
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
-import io.streamwright.state.OperatorRows;
+import io.streamwright.state.spec.OperatorRows;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.streamwright.dsl.operator.transform;
 
-import io.streamwright.Strictness;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.settings.Strictness;
 import io.streamwright.topology.Immutables;
 import io.streamwright.topology.OperatorNotes;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import static com.google.common.base.Verify.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.streamwright.benchmarks.data;
 
 import com.google.common.primitives.Longs;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import java.util.SplittableRandom;
 
 /** Random numbers addressed by record index, so that a check can recompute any input record. */

@@ -2,8 +2,8 @@ package io.streamwright.benchmarks.trial;
 
 import io.streamwright.benchmarks.data.FailingStep;
 import io.streamwright.benchmarks.dsl.CopyAndCount;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
@@ -33,7 +33,7 @@ public record FailureCost(Throughput work, long exceptions) {
     static FailureCost measure(Trial trial) throws Exception {
         var step = new FailingStep(trial.failureKind(), trial.input().partitions());
         try (AutoCloseable engine = start(trial, step);
-                LogClient log = Logs.open(trial.address(), Map.of())) {
+                EngineLog log = LogProviders.open(trial.address(), Map.of())) {
             var progress = new TrialProgress(trial, log.topics());
             Map<TopicPartition, Long> ends = log.topics().endOffsets(progress.inputs());
             await(() -> progress.committedInput() > 0, Throughput.UNLIMITED, BACKLOG_POLL_MS);

@@ -2,9 +2,9 @@ package io.streamwright.benchmarks.trial;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ final class SustainedRun {
     private static final Duration MAX_WARM_UP = Duration.ofSeconds(40);
 
     private final Trial trial;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final TrialProgress progress;
     private final @Nullable BrokerMeter broker;
     private final List<TopicPartition> inputs;
@@ -44,7 +44,7 @@ final class SustainedRun {
     /** The input records that have passed all stages. */
     private long done;
 
-    private SustainedRun(Trial trial, LogTopics topics, @Nullable BrokerMeter broker) {
+    private SustainedRun(Trial trial, LogAdmin topics, @Nullable BrokerMeter broker) {
         this.trial = trial;
         this.topics = topics;
         this.broker = broker;
@@ -59,7 +59,7 @@ final class SustainedRun {
         double brokerBytes;
         try (BrokerMeter broker = embedded ? null : new BrokerMeter(trial.brokerPid());
                 AutoCloseable engine = trial.engine().start(trial);
-                LogClient log = Logs.open(trial.address(), Map.of())) {
+                EngineLog log = LogProviders.open(trial.address(), Map.of())) {
             var run = new SustainedRun(trial, log.topics(), broker);
             int records = trial.input().records();
             run.until(1, Throughput.UNLIMITED);

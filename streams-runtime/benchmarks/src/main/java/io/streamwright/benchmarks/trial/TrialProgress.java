@@ -1,6 +1,6 @@
 package io.streamwright.benchmarks.trial;
 
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +17,12 @@ public final class TrialProgress {
             Pattern.compile("-(repartition|topic)$"); // the latter are of foreign-key joins
 
     private final Trial trial;
-    private final LogTopics topics;
+    private final LogAdmin topics;
 
     /** The end offsets that were last found committed. */
     private Map<TopicPartition, Long> reached = Map.of();
 
-    public TrialProgress(Trial trial, LogTopics topics) {
+    public TrialProgress(Trial trial, LogAdmin topics) {
         this.trial = trial;
         this.topics = topics;
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.VerifyException;
 import com.google.common.primitives.Longs;
-import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.client.KeyPartitioner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -28,13 +28,7 @@ public final class Reshape {
             "errors/ProductionExceptionHandler");
 
     /** The other types that are sealed or final, or have final protected fields. */
-    private static final List<String> CLOSED = List.of(
-            "kstream/Materialized",
-            "kstream/Named",
-            "kstream/Suppressed",
-            "kstream/Suppressed$BufferConfig",
-            "kstream/Suppressed$EagerBufferConfig",
-            "kstream/Suppressed$StrictBufferConfig");
+    private static final List<String> CLOSED = List.of("kstream/Materialized", "kstream/Named");
 
     /** The types that refer to the enum {@code Topology.AutoOffsetReset}. */
     private static final List<String> USERS_OF_ENUM = List.of("Topology", "kstream/Consumed");

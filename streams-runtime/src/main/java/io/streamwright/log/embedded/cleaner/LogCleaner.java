@@ -73,8 +73,8 @@ public final class LogCleaner {
         for (PublishedTopic topic : topics.all()) {
             if (!topic.unconfirmed().isEmpty()) {
                 LOG.warn(
-                        "topic {} keeps all records, because an earlier release ignored its settings {}. Put them into effect with `topics confirm`"
-                                + " or LogTopics.confirmConfig, or remove them with `topics alter`",
+                        "topic {} keeps all records, because an earlier release ignored its settings {}. Put them into effect with `topics confirm`,"
+                                + " or remove them with `topics alter`",
                         topic.spec().name(),
                         topic.unconfirmed());
             }

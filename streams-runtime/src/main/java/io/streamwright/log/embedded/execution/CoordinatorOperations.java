@@ -3,7 +3,7 @@ package io.streamwright.log.embedded.execution;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CaseFormat;
-import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
 import io.streamwright.log.embedded.coordinator.InitRequest;
 import io.streamwright.log.embedded.coordinator.TransactionCoordinator;

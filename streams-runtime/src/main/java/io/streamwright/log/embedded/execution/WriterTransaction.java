@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded.execution;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.LogErrors;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.embedded.coordinator.AddOutcome;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.group.TxnOffsetOutcome;

@@ -2,9 +2,9 @@ package io.streamwright.log.embedded.read;
 
 import com.google.common.collect.Maps;
 import io.streamwright.bytes.HeapShare;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;

@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded.read;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.log.embedded.storage.LogStorage;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.streamwright.log.embedded.read;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class TimeSearch {
      * @param topics provides the start and last stable offsets of the log that {@code reader} reads
      */
     public static Map<TopicPartition, Long> find(
-            LogReader reader, LogTopics topics, Collection<TopicPartition> partitions, long timeMs) {
+            LogReader reader, LogAdmin topics, Collection<TopicPartition> partitions, long timeMs) {
         Map<TopicPartition, Long> starts = topics.startOffsets(partitions);
         Map<TopicPartition, Long> ends = topics.stableOffsets(partitions);
         Map<TopicPartition, Long> found = new HashMap<>(ends);
@@ -52,7 +52,7 @@ public final class TimeSearch {
         return found;
     }
 
-    private static List<FetchedRecords> poll(LogReader reader, LogTopics topics) {
+    private static List<FetchedRecords> poll(LogReader reader, LogAdmin topics) {
         try {
             return reader.poll(POLL);
         } catch (OffsetOutOfRangeException expired) {

@@ -1,16 +1,16 @@
 package io.streamwright.log.embedded.shared;
 
-import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogGauge;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.MemberOptions;
-import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.BrokerlessClient;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.GroupCommitSupport;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogGauge;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.Request;
@@ -29,7 +29,7 @@ final class SharedClient implements BrokerlessClient {
     private final Path directory;
     private final Supplier<Connection> connector;
     private final Supplier<Optional<Ownership>> ownership;
-    private final Supplier<LogClient> pin;
+    private final Supplier<EngineLog> pin;
     private final Runnable onClose;
 
     /**
@@ -44,7 +44,7 @@ final class SharedClient implements BrokerlessClient {
             Path directory,
             Supplier<Connection> connector,
             Supplier<Optional<Ownership>> ownership,
-            Supplier<LogClient> pin,
+            Supplier<EngineLog> pin,
             Runnable onClose) {
         this.directory = directory;
         this.connector = connector;
@@ -54,7 +54,7 @@ final class SharedClient implements BrokerlessClient {
     }
 
     @Override
-    public LogTopics topics() {
+    public LogAdmin topics() {
         checkOpen();
         return new SharedTopics(connector);
     }
@@ -103,9 +103,9 @@ final class SharedClient implements BrokerlessClient {
         }
     }
 
-    private LogClient pinned() {
+    private EngineLog pinned() {
         checkOpen();
-        LogClient pinned = pin.get();
+        EngineLog pinned = pin.get();
         opened.put(pinned, pinned::close);
         return pinned;
     }

@@ -1,6 +1,6 @@
 package io.streamwright.log.embedded.shared;
 
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogInUseException;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.ConnectionLostException;
@@ -77,7 +77,7 @@ public final class SharedDirectory implements AutoCloseable {
      * @param opener opens the log in this process, or throws {@link DirectoryInUseException}
      * @param onClose runs once when the client is closed
      */
-    public LogClient client(Supplier<ServedLog> opener, Runnable onClose) {
+    public EngineLog client(Supplier<ServedLog> opener, Runnable onClose) {
         connect(opener, Duration.ZERO).close();
         Supplier<ServedLog> reopener = () -> {
             if (!Files.isDirectory(directory)) {
@@ -123,7 +123,7 @@ public final class SharedDirectory implements AutoCloseable {
      * @param onClose runs once when the client is closed
      * @throws InvalidConfigurationException if another process does not release the directory
      */
-    public synchronized LogClient pinnedClient(Supplier<ServedLog> opener, Runnable onClose) {
+    public synchronized EngineLog pinnedClient(Supplier<ServedLog> opener, Runnable onClose) {
         checkOpen();
         long startNanos = Clock.system().nanoTime();
         // The lock is tried first, so that the storage's classes are loaded before the current owner is disturbed.

@@ -1,10 +1,10 @@
 package io.streamwright.log.embedded.shared;
 
 import com.google.common.collect.Maps;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.embedded.socket.Fetch;
 import io.streamwright.log.embedded.socket.Request;
 import io.streamwright.loop.Clock;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.errors.InterruptException;
  * <p>Confined to the first thread that uses it, except for {@link #wakeup} and {@link #close}.
  */
 final class SharedReader implements LogReader {
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final OwnerLink link;
     private final ReaderOptions options;
     private final Consumer<LogReader> onClose;
@@ -42,7 +42,7 @@ final class SharedReader implements LogReader {
     // Volatile: close() may be called during a poll.
     private volatile boolean closed;
 
-    SharedReader(LogTopics topics, OwnerLink link, ReaderOptions options, Consumer<LogReader> onClose) {
+    SharedReader(LogAdmin topics, OwnerLink link, ReaderOptions options, Consumer<LogReader> onClose) {
         this.topics = topics;
         this.link = link;
         this.options = options;

@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded.shared;
 
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
 import io.streamwright.log.client.BrokerlessTopics;
+import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.Request;
 import java.nio.file.Path;

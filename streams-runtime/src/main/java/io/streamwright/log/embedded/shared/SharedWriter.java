@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded.shared;
 
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.Map;
 import java.util.Optional;

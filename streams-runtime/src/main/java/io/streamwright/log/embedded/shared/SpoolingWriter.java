@@ -2,11 +2,11 @@ package io.streamwright.log.embedded.shared;
 
 import com.google.common.base.Preconditions;
 import io.streamwright.errors.ProducerUnusableException;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterCallOrder;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.RecordSpool;

@@ -1,7 +1,7 @@
 package io.streamwright.log.embedded.socket;
 
 import com.google.common.collect.Comparators;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.ReaderOptions;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

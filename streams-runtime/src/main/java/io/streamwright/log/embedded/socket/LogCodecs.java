@@ -4,12 +4,12 @@ import static io.streamwright.log.embedded.socket.Codec.INT;
 import static io.streamwright.log.embedded.socket.Codec.LONG;
 import static io.streamwright.log.embedded.socket.Codec.STRING;
 
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.TransactionListing;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.time.Duration;
 import java.util.Arrays;

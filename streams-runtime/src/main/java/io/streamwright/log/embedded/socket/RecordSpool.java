@@ -2,8 +2,8 @@ package io.streamwright.log.embedded.socket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkFile;
+import io.streamwright.log.client.TransactionalWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

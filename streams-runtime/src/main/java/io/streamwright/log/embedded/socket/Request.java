@@ -14,13 +14,13 @@ import static io.streamwright.log.embedded.socket.LogCodecs.TOPIC;
 import static io.streamwright.log.embedded.socket.LogCodecs.WRITER;
 
 import com.google.common.base.Preconditions;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.TransactionListing;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.TransactionListing;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -53,22 +53,22 @@ public final class Request<A, R> {
     private static final Map<Integer, Request<?, ?>> BY_CODE = new HashMap<>();
     private static final Codec<None> NONE = new Codec<>((_, _) -> {}, _ -> None.NONE);
 
-    // Each of these calls the corresponding method of LogTopics.
+    // Each of these calls the corresponding method of LogAdmin.
     public static final Request<None, Set<String>> NAMES = query(1, NONE, STRING.set(), (topics, _) -> topics.names());
     public static final Request<String, Optional<TopicSpec>> DESCRIBE =
-            query(2, STRING, TOPIC.optional(), LogTopics::describe);
+            query(2, STRING, TOPIC.optional(), LogAdmin::describe);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> START_OFFSETS =
-            query(3, PARTITION.list(), OFFSETS, LogTopics::startOffsets);
+            query(3, PARTITION.list(), OFFSETS, LogAdmin::startOffsets);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> STABLE_OFFSETS =
-            query(4, PARTITION.list(), OFFSETS, LogTopics::stableOffsets);
+            query(4, PARTITION.list(), OFFSETS, LogAdmin::stableOffsets);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> END_OFFSETS =
-            query(5, PARTITION.list(), OFFSETS, LogTopics::endOffsets);
+            query(5, PARTITION.list(), OFFSETS, LogAdmin::endOffsets);
     public static final Request<Map.Entry<List<TopicPartition>, Long>, Map<TopicPartition, Long>> OFFSETS_AT = query(
             6, pair(PARTITION.list(), LONG), OFFSETS, (topics, at) -> topics.offsetsAt(at.getKey(), at.getValue()));
     public static final Request<List<String>, Map<String, Uuid>> TOPIC_IDS =
-            query(7, STRING.list(), LogCodecs.IDS, LogTopics::topicIds);
+            query(7, STRING.list(), LogCodecs.IDS, LogAdmin::topicIds);
     public static final Request<String, OptionalLong> TOMBSTONE_RETENTION =
-            query(8, STRING, OPTIONAL_LONG, LogTopics::tombstoneRetentionMs);
+            query(8, STRING, OPTIONAL_LONG, LogAdmin::tombstoneRetentionMs);
     public static final Request<Map.Entry<String, List<TopicPartition>>, Map<TopicPartition, OffsetAndMetadata>>
             COMMITTED_OFFSETS = query(
                     9,
@@ -76,28 +76,28 @@ public final class Request<A, R> {
                     GROUP_OFFSETS,
                     (topics, group) -> topics.committedOffsets(group.getKey(), group.getValue()));
     public static final Request<String, Map<TopicPartition, OffsetAndMetadata>> LAST_COMMITTED_OFFSETS =
-            query(10, STRING, GROUP_OFFSETS, LogTopics::lastCommittedOffsets);
+            query(10, STRING, GROUP_OFFSETS, LogAdmin::lastCommittedOffsets);
     public static final Request<None, Set<String>> GROUP_IDS =
             query(11, NONE, STRING.set(), (topics, _) -> topics.groupIds());
     public static final Request<None, List<TransactionListing>> TRANSACTIONS =
             query(12, NONE, LogCodecs.TRANSACTION.list(), (topics, _) -> topics.transactions());
     public static final Request<String, Map<String, String>> UNCONFIRMED_CONFIG =
-            query(13, STRING, CONFIG, LogTopics::unconfirmedConfig);
+            query(13, STRING, CONFIG, LogAdmin::unconfirmedConfig);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> TOMBSTONE_HORIZONS =
-            query(14, PARTITION.list(), OFFSETS, LogTopics::tombstoneHorizons);
+            query(14, PARTITION.list(), OFFSETS, LogAdmin::tombstoneHorizons);
     public static final Request<List<TopicPartition>, Map<TopicPartition, Long>> COMPACTED_OFFSETS =
-            query(15, PARTITION.list(), OFFSETS, LogTopics::compactedOffsets);
-    public static final Request<String, Boolean> HAS_MEMBERS = query(16, STRING, Codec.BOOLEAN, LogTopics::hasMembers);
-    public static final Request<TopicSpec, None> CREATE = change(20, TOPIC, LogTopics::create);
-    public static final Request<String, None> DELETE = change(21, STRING, LogTopics::delete);
+            query(15, PARTITION.list(), OFFSETS, LogAdmin::compactedOffsets);
+    public static final Request<String, Boolean> HAS_MEMBERS = query(16, STRING, Codec.BOOLEAN, LogAdmin::hasMembers);
+    public static final Request<TopicSpec, None> CREATE = change(20, TOPIC, LogAdmin::create);
+    public static final Request<String, None> DELETE = change(21, STRING, LogAdmin::delete);
     public static final Request<Map<TopicPartition, Long>, None> DELETE_RECORDS =
-            change(22, OFFSETS, LogTopics::deleteRecordsBefore);
+            change(22, OFFSETS, LogAdmin::deleteRecordsBefore);
     public static final Request<ConfigChange, None> ALTER_CONFIG = change(
             23,
             ConfigChange.CODEC,
             (topics, change) -> topics.alterConfig(change.topic(), change.set(), change.remove()));
-    public static final Request<String, None> CONFIRM_CONFIG = change(24, STRING, LogTopics::confirmConfig);
-    public static final Request<Path, None> BACKUP = change(25, STRING.as(Path::toString, Path::of), LogTopics::backup);
+    public static final Request<String, None> CONFIRM_CONFIG = change(24, STRING, LogAdmin::confirmConfig);
+    public static final Request<Path, None> BACKUP = change(25, STRING.as(Path::toString, Path::of), LogAdmin::backup);
     public static final Request<Map.Entry<String, Long>, None> GROW = change(
             26,
             pair(STRING, LONG),
@@ -106,8 +106,8 @@ public final class Request<A, R> {
             27,
             pair(STRING, LONG),
             (topics, to) -> topics.checkGrowth(to.getKey(), to.getValue().intValue()));
-    public static final Request<TopicSpec, None> CHECK_CREATION = change(28, TOPIC, LogTopics::checkCreation);
-    public static final Request<String, None> DELETE_GROUP = change(29, STRING, LogTopics::deleteGroup);
+    public static final Request<TopicSpec, None> CHECK_CREATION = change(28, TOPIC, LogAdmin::checkCreation);
+    public static final Request<String, None> DELETE_GROUP = change(29, STRING, LogAdmin::deleteGroup);
 
     // Each of these calls the corresponding method of Session.
     public static final Request<None, Optional<String>> CLUSTER_ID =
@@ -150,11 +150,11 @@ public final class Request<A, R> {
     }
 
     private static <A, R> Request<A, R> query(
-            int code, Codec<A> arguments, Codec<R> results, BiFunction<LogTopics, A, R> query) {
+            int code, Codec<A> arguments, Codec<R> results, BiFunction<LogAdmin, A, R> query) {
         return define(code, arguments, results, (session, argument) -> query.apply(session.topics(), argument));
     }
 
-    private static <A> Request<A, None> change(int code, Codec<A> arguments, BiConsumer<LogTopics, A> change) {
+    private static <A> Request<A, None> change(int code, Codec<A> arguments, BiConsumer<LogAdmin, A> change) {
         return action(code, arguments, (session, argument) -> change.accept(session.topics(), argument));
     }
 
@@ -208,7 +208,7 @@ public final class Request<A, R> {
         NONE
     }
 
-    /** The arguments of {@link LogTopics#alterConfig}. */
+    /** The arguments of {@link LogAdmin#alterConfig}. */
     public record ConfigChange(String topic, Map<String, String> set, Set<String> remove) {
         static final Codec<ConfigChange> CODEC = new Codec<>(
                 (out, change) -> {

@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded.socket;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.util.OptionalLong;
 
@@ -15,7 +15,7 @@ public interface ServedLog extends AutoCloseable {
      * Returns a client that uses the log in this process without a socket, and runs {@code onClose} once when it is
      * closed.
      */
-    LogClient client(Runnable onClose);
+    EngineLog client(Runnable onClose);
 
     /** Takes over a transactional id, fencing its previous producer. */
     ProducerIdentity initProducer(WriterOptions options);

@@ -1,14 +1,14 @@
 package io.streamwright.log.embedded.socket;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.streamwright.log.CommitResult;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.GroupMembership;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitResult;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.FetchedRecords;
+import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.LogAdmin;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class Session implements AutoCloseable {
     private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ServedLog log;
-    private final LogClient client;
+    private final EngineLog client;
     private final Runnable handOver;
 
     // Volatile: read by wakeup().
@@ -54,7 +54,7 @@ public final class Session implements AutoCloseable {
         this.handOver = handOver;
     }
 
-    LogTopics topics() {
+    LogAdmin topics() {
         return client.topics();
     }
 

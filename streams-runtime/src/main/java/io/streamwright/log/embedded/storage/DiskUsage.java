@@ -1,6 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
-import io.streamwright.log.LogGauge;
+import io.streamwright.log.client.LogGauge;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;

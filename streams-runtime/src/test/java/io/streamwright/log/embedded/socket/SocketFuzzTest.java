@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Ints;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.testing.LongRuns;
 import java.io.EOFException;
@@ -77,8 +77,8 @@ final class SocketFuzzTest {
         Random random = new Random(Long.parseLong(args[1]));
         int frames = Integer.parseInt(args[2]);
         fuzzDecoder(random, frames);
-        try (LogClient log =
-                Logs.open("embedded:" + args[0], Map.of("application.id", "owner", "embedded.flush", "os"))) {
+        try (EngineLog log =
+                LogProviders.open("embedded:" + args[0], Map.of("application.id", "owner", "embedded.flush", "os"))) {
             log.topics().create(new TopicSpec("t", 1, Map.of()));
             fuzzServer(socket, random, frames / 40);
             sendExtremeSizes(socket);

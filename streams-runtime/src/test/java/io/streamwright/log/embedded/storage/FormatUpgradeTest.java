@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Resources;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.Ledger;
 import io.streamwright.log.embedded.repair.LogRepair;
@@ -161,7 +161,7 @@ final class FormatUpgradeTest {
     private static Map<TopicPartition, Integer> countRecords(Path directory) {
         Map<TopicPartition, Integer> counts = new HashMap<>();
         try (EmbeddedLog open = Ledger.open(directory, FlushMode.OS)) {
-            LogTopics topics = open.client().topics();
+            LogAdmin topics = open.client().topics();
             topics.partitionCounts(topics.names())
                     .forEach((topic, partitions) -> IntStream.range(0, partitions)
                             .mapToObj(number -> new TopicPartition(topic, number))

@@ -6,7 +6,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
-import io.streamwright.log.LogProvider;
+import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.kafka.SlowSends;
 import io.streamwright.log.kafka.WrappedClients;
 import io.streamwright.runtime.StreamsApp;

@@ -2,10 +2,10 @@ package io.streamwright.log.kafka.faults;
 
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.Logs;
-import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.LogReader;
+import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.kafka.faults.WireProxy.Fate;
 import io.streamwright.testing.LongRuns;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class SlowFetchesTest {
                     "reader", type -> type == ApiKeys.FETCH ? Fate.delayed(Duration.ofSeconds(7)) : Fate.DELIVERED);
             Map<String, Object> settings = cluster.settingsOf("reader");
 
-            try (LogClient log = Logs.open(String.valueOf(settings.get("bootstrap.servers")), settings);
+            try (EngineLog log = LogProviders.open(String.valueOf(settings.get("bootstrap.servers")), settings);
                     LogReader reader = log.openReader(ReaderOptions.DEFAULT)) {
                 reader.assign(Set.of(partition));
                 reader.seek(partition, 0);

@@ -16,9 +16,9 @@ import io.streamwright.examples.ledger.LedgerTopology;
 import io.streamwright.examples.ledger.PaymentWriter;
 import io.streamwright.examples.ledger.Payments;
 import io.streamwright.harness.broker.OutputWatch;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.shadow.ShadowSwitch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ final class SwitchChaos implements AutoCloseable {
 
     private final Console console;
     private final Options options;
-    private final LogClient log;
+    private final EngineLog log;
     private final Map<String, String> shadowSettings;
     private final SwitchSide original;
     private final SwitchSide shadow;
@@ -61,7 +61,7 @@ final class SwitchChaos implements AutoCloseable {
     SwitchChaos(Console console, Options options) {
         this.console = console;
         this.options = options;
-        log = Logs.open(options.address, Map.of());
+        log = LogProviders.open(options.address, Map.of());
         int padding = options.rows / ACCOUNTS - 1;
         Map<String, String> settings = new HashMap<>(options.settings);
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, options.address);

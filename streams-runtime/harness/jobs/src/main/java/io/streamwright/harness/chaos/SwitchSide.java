@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaLauncher;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.LogAdmin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,11 +32,11 @@ final class SwitchSide implements AutoCloseable {
     private final String id;
     private final Map<String, String> settings;
     private final int padding;
-    private final LogTopics topics;
+    private final LogAdmin topics;
     private final Path directory;
     private final Map<Integer, LedgerProcess> processes = new TreeMap<>();
 
-    SwitchSide(Map<String, String> settings, int padding, LogTopics topics, Path directory) {
+    SwitchSide(Map<String, String> settings, int padding, LogAdmin topics, Path directory) {
         this.id = requireNonNull(settings.get(StreamsConfig.APPLICATION_ID_CONFIG));
         this.settings = Map.copyOf(settings);
         this.padding = padding;

@@ -8,9 +8,9 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.streamwright.harness.broker.KafkaLauncher;
 import io.streamwright.harness.broker.LocalCluster;
 import io.streamwright.harness.broker.OutputWatch;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
@@ -69,7 +69,7 @@ final class BackupTrialsTest {
     private final Stopwatch sinceStart = Stopwatch.createStarted();
     private final AtomicInteger outputs = new AtomicInteger();
     private int partitions;
-    private LogClient log;
+    private EngineLog log;
     private KafkaProducer<String, String> producer;
     private CounterProcesses processes;
     private CounterFeed feed;
@@ -151,7 +151,7 @@ final class BackupTrialsTest {
         }
         LocalCluster cluster = LocalCluster.start(data, KafkaLauncher.classPath(), brokerSettings);
         closer.register(cluster::close);
-        log = Logs.open(cluster.address(), Map.of());
+        log = LogProviders.open(cluster.address(), Map.of());
         closer.register(log::close);
         log.topics().create(new TopicSpec(Counters.INPUT, partitions, Map.of()));
         log.topics().create(new TopicSpec(Counters.OUTPUT, partitions, Map.of()));

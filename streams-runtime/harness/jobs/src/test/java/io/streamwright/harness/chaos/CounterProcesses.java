@@ -8,7 +8,7 @@ import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.Streamwright;
 import io.streamwright.harness.broker.KafkaLauncher;
-import io.streamwright.log.LogClient;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -94,7 +94,7 @@ final class CounterProcesses implements AutoCloseable {
     }
 
     /** Restores a savepoint under a new id, runs that application to the end of the input, and returns its rows. */
-    Map<String, String> rowsAfterRestoring(Savepoint savepoint, LogClient log) {
+    Map<String, String> rowsAfterRestoring(Savepoint savepoint, EngineLog log) {
         String id = "from-" + savepoint.directory().getFileName();
         Savepoints.of(settings(id, id)).restore(savepoint, RestoreOptions.defaults());
         try (StreamsApp restored = Counters.create(settings(id, id))) {
@@ -112,7 +112,7 @@ final class CounterProcesses implements AutoCloseable {
     }
 
     /** Waits until an application has counted the input that exists now. */
-    void awaitCaughtUp(LogClient log, String id) {
+    void awaitCaughtUp(EngineLog log, String id) {
         for (String topic : List.of(Counters.INPUT, Counters.repartitionTopic(id))) {
             Map<TopicPartition, Long> ends = log.topics().endOffsets(partitionsOf(log, topic));
             await(id + " has read " + topic, () -> {
@@ -123,7 +123,7 @@ final class CounterProcesses implements AutoCloseable {
         }
     }
 
-    static List<TopicPartition> partitionsOf(LogClient log, String topic) {
+    static List<TopicPartition> partitionsOf(EngineLog log, String topic) {
         return IntStream.range(0, log.topics().partitionCounts(Set.of(topic)).get(topic))
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();

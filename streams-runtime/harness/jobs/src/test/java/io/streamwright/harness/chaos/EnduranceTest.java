@@ -13,8 +13,8 @@ import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.examples.ledger.LedgerTopology;
 import io.streamwright.harness.broker.KafkaLauncher;
 import io.streamwright.harness.chaos.Footprint.Measure;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
 import java.io.IOException;
@@ -74,7 +74,7 @@ final class EnduranceTest {
     private final Footprint footprint = new Footprint();
     private final List<Path> backups = new ArrayList<>();
     private KafkaLedgerLog kafka;
-    private LogClient log;
+    private EngineLog log;
     private LedgerProcess first;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -110,7 +110,7 @@ final class EnduranceTest {
         console.printLine("%d cycles of %d s; logs and data are in %s", CYCLES, CYCLE.toSeconds(), directory);
         kafka = KafkaLedgerLog.onLocalBrokers(directory, 1, KafkaLauncher.classPath(), Map.of());
         closer.register(kafka::close);
-        log = Logs.open(kafka.address(), Map.of());
+        log = LogProviders.open(kafka.address(), Map.of());
         closer.register(log::close);
         List<String> options = new ArrayList<>(POD);
         options.addAll(Footprint.JVM_OPTIONS);

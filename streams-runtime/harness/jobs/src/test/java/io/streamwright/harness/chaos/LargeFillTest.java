@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Stopwatch;
 import io.streamwright.harness.broker.KafkaLauncher;
 import io.streamwright.harness.broker.LocalCluster;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.task.input.CommittedTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ final class LargeFillTest {
     private final Map<Integer, LedgerProcess> instances = new HashMap<>();
     private final Stopwatch sinceDeployment = Stopwatch.createUnstarted();
     private LocalCluster cluster;
-    private LogClient log;
+    private EngineLog log;
     private OrderTables tables;
     private String applicationId;
 
@@ -74,7 +74,7 @@ final class LargeFillTest {
         System.out.println("logs and data are in " + directory);
         cluster = LocalCluster.start(
                 List.of(Files.createDirectory(directory.resolve("broker"))), KafkaLauncher.classPath(), Map.of());
-        log = Logs.open(cluster.address(), Map.of());
+        log = LogProviders.open(cluster.address(), Map.of());
         create(OrderTables.ORDERS);
         create(OrderTables.CUSTOMERS);
         tables = new OrderTables(log, ROWS);
@@ -83,7 +83,7 @@ final class LargeFillTest {
     @AfterEach
     void close() {
         try (LocalCluster brokers = cluster;
-                LogClient client = log;
+                EngineLog client = log;
                 OrderTables writers = tables) {
             instances.values().forEach(LedgerProcess::close);
         }

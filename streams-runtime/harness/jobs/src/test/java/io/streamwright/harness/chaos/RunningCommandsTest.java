@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.cli.Streamwright;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.drain.ApplicationDrain;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.savepoint.Savepoint;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ final class RunningCommandsTest {
 
     @Test
     void producerKeepsWriting_applicationIsSavedDrainedAndResumed() throws Exception {
-        try (LogClient log = Logs.open(address(), Map.of())) {
+        try (EngineLog log = LogProviders.open(address(), Map.of())) {
             log.topics().create(new TopicSpec(Counters.INPUT, 2, Map.of()));
             log.topics().create(new TopicSpec(Counters.OUTPUT, 2, Map.of()));
         }
@@ -47,7 +47,7 @@ final class RunningCommandsTest {
             processes.await("it runs", () -> processes.instance(0).lastOutput().contains("state=RUNNING"));
 
             Map<String, String> expected;
-            try (LogClient log = Logs.open(address(), Map.of());
+            try (EngineLog log = LogProviders.open(address(), Map.of());
                     var feed = new CounterFeed(batch -> write(log, batch))) {
                 assertThatThrownBy(() -> ApplicationDrain.of(processes.settings("mistyped", "command"))
                                 .drain(Duration.ofSeconds(1)))
@@ -62,14 +62,14 @@ final class RunningCommandsTest {
             processes.stopAll();
 
             assertThat(run(2, "drain")).contains("no instance of application counters runs");
-            try (LogClient log = Logs.open(address(), Map.of())) {
+            try (EngineLog log = LogProviders.open(address(), Map.of())) {
                 assertThat(processes.rowsAfterRestoring(Savepoint.open(saved), log))
                         .isEqualTo(expected);
             }
         }
     }
 
-    private static void write(LogClient log, Map<String, String> batch) {
+    private static void write(EngineLog log, Map<String, String> batch) {
         try (var writer =
                 TopicWriter.open(log, Counters.INPUT, new StringSerializer(), new StringSerializer(), "feed")) {
             batch.forEach(writer::write);

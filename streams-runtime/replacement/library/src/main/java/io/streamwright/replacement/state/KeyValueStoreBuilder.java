@@ -2,10 +2,10 @@ package io.streamwright.replacement.state;
 
 import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.StoreSpec;
 import io.streamwright.state.Stores;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreSpec;
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Time;
