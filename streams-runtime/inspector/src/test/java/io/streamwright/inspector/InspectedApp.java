@@ -13,10 +13,10 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Produced;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.LogProviders;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.FaultyLog;
@@ -36,7 +36,7 @@ final class InspectedApp implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final FaultyLog faults = new FaultyLog();
-    final LogClient log;
+    final EngineLog log;
     final StreamsApp app;
 
     InspectedApp(Path directory, Map<String, String> settings) {
@@ -51,7 +51,7 @@ final class InspectedApp implements AutoCloseable {
                 "inspect.listen",
                 "127.0.0.1:0"));
         all.putAll(settings);
-        log = Logs.open(address, Map.of());
+        log = LogProviders.open(address, Map.of());
         log.topics().create(new TopicSpec("in", 2, Map.of()));
         log.topics().create(new TopicSpec("out", 2, Map.of()));
         log.topics().create(new TopicSpec("foreign", 1, Map.of()));
