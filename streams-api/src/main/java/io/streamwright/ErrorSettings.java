@@ -74,9 +74,13 @@ final class ErrorSettings {
                     "The topic to which the built-in handlers write failed records."),
             new Setting(
                     StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG,
-                    Values.oneOfAnyCase(StreamsConfig.ERRORS_SKIP_SCOPE_STEP, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD),
+                    Values.optional(
+                            STRING,
+                            Rule.oneOfAnyCase(
+                                    StreamsConfig.ERRORS_SKIP_SCOPE_STEP, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD),
+                            "Leave it out to undo the records that get a dead letter."),
                     MEDIUM,
-                    "Whether a handler that resumes skips only the failing step, or undoes all that the record has done in its task."),
+                    "Whether a handler that resumes skips only the failing step, or undoes all that the record has done in its task. If unset, it undoes the records that get a dead letter."),
             Setting.flag(
                     PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED,
                     false,

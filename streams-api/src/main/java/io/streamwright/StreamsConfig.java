@@ -185,8 +185,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final String ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG = "errors.dead.letter.queue.topic.name";
 
     /**
-     * How much is skipped when an exception handler resumes: {@link #ERRORS_SKIP_SCOPE_STEP}, the default, or {@link
-     * #ERRORS_SKIP_SCOPE_RECORD}.
+     * How much is skipped when an exception handler resumes. By default that is {@link #ERRORS_SKIP_SCOPE_RECORD} if the handler
+     * returns a dead letter, and otherwise {@link #ERRORS_SKIP_SCOPE_STEP}.
      */
     public static final String ERRORS_SKIP_SCOPE_CONFIG = "errors.skip.scope";
 
@@ -200,13 +200,13 @@ public class StreamsConfig extends AbstractConfig {
      *
      * <ul>
      *   <li><b>Within the transaction</b>, which costs little. That works for output, stateless operators, tables and
-     *       their aggregations, stream-table joins, time and sliding windows that emit every update, and your
+     *       their aggregations, joins of streams, time and sliding windows, sessions, and your
      *       processors if their {@code init} reads no store and their fields hold only the context, built-in stores,
      *       numbers, strings, instants, durations, enums or loggers. Static fields must be final, and none may be
      *       volatile. What a processor writes to a static field of another class is an external effect, which no skip
      *       undoes.
-     *   <li><b>By a rewind</b>, if the record has reached anything else: other joins, sessions, final results, counts
-     *       in hopping windows, suppression, calls, timers, a time to live, an LRU or custom store, or a processor with
+     *   <li><b>By a rewind</b>, if the record has reached anything else: joins of two tables or with a grace period for a table, counts
+     *       in hopping windows, custom windows, suppression, calls, timers, a time to live, an LRU or custom store, or a processor with
      *       other fields, such as an inner class. The task recreates its processors, repeats the records since its last
      *       commit with their external effects, leaves the failed record out, and commits. Running calls continue.
      * </ul>
@@ -217,8 +217,9 @@ public class StreamsConfig extends AbstractConfig {
      * <p>This scope has these limits, besides those in docs/errors/errors.md:
      *
      * <ul>
-     *   <li>A task skips only failing steps, and warns, if it has a custom store without a changelog, or if other steps
-     *       get the records of a store that is loaded from its source topic.
+     *   <li>A task skips only failing steps, and warns, if it has a custom store without a changelog.
+     *   <li>A store that is loaded from its source topic keeps a record that fails behind it, since a restore would bring that
+     *       back. So only the failing step is skipped, unless a table's cache lies between. The task's other inputs are not affected.
      *   <li>A rewind would lose a punctuation that was scheduled outside {@code init}, so a task that has one also
      *       skips only failing steps, and warns. The exception is a processor whose {@code init} scans a store: it is
      *       expected to schedule such punctuations again, and the task warns if it schedules none of them.
@@ -1276,7 +1277,7 @@ public class StreamsConfig extends AbstractConfig {
         return productionExceptionHandler();
     }
 
-    /** Returns whether {@link #ERRORS_SKIP_SCOPE_CONFIG} is {@link #ERRORS_SKIP_SCOPE_RECORD}. */
+    /** Returns whether {@link #ERRORS_SKIP_SCOPE_CONFIG} is set to {@link #ERRORS_SKIP_SCOPE_RECORD}. */
     public boolean skipsWholeRecords() {
         return ERRORS_SKIP_SCOPE_RECORD.equalsIgnoreCase(getString(ERRORS_SKIP_SCOPE_CONFIG));
     }

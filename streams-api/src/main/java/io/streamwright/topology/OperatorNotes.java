@@ -48,7 +48,8 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
 
     /**
      * Emits a result that this operator has held back, such as a closed window, as a unit of work of its own. If it fails, the
-     * record that the task is processing is neither skipped nor named, and this method returns unless the task must rewind.
+     * record that the task is processing is neither skipped nor named, and this method returns unless the task must rewind. If that
+     * record is undone later, so is the result, which an {@link Undoable} operator must then hold again.
      *
      * @param result called only around failures
      * @param work reads and forwards the result. It is not run for a skipped one, so the operator must have removed the

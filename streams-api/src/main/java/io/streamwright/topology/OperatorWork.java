@@ -137,7 +137,7 @@ public interface OperatorWork {
         /** Makes the task call {@link OperatorWork#untilDueMs} soon. Thread-safe. */
         void wake();
 
-        /** Returns whether {@code errors.skip.scope} is {@code record}. */
+        /** Returns whether a skip may undo all that its record has done. */
         boolean skipsWholeRecords();
 
         /** Returns monotonic time. */

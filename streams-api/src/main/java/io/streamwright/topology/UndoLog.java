@@ -7,7 +7,7 @@ import java.util.List;
  * The steps that undo the effects of the running unit of work, so that skipping it needs no rewind.
  *
  * <p><b>Invariant: while the log is recording, it has a step for every effect of the unit.</b> Code that has an effect either
- * adds its step or gives the log up. A unit that starts within another ends the recording of the outer one.
+ * adds its step or gives the log up. The steps of a unit that runs within another belong to both.
  *
  * <p>Confined to the task's thread.
  */
@@ -18,14 +18,26 @@ public final class UndoLog {
     private static final long MAX_RETAINED_BYTES = 4 << 20;
 
     private final List<Runnable> steps = new ArrayList<>();
+    private final Runnable giveUp = this::giveUp;
     private long retainedBytes;
     private boolean isRecording;
 
-    /** Starts to record a unit. */
-    public void start() {
-        steps.clear();
-        retainedBytes = 0;
-        isRecording = true;
+    /** The number of steps before the running unit. */
+    private int first;
+
+    /** Starts to record a unit, and returns the action that ends it. */
+    public Runnable start() {
+        if (!isRecording) {
+
+            retainedBytes = 0;
+            first = 0;
+            isRecording = true;
+            return giveUp;
+        }
+
+        int outerFirst = first;
+        first = steps.size();
+        return () -> first = outerFirst;
     }
 
     public boolean isRecording() {
@@ -59,10 +71,10 @@ public final class UndoLog {
         }
     }
 
-    /** Undoes the recorded effects, newest first, and goes on recording. Returns false if the log was given up. */
+    /** Undoes the running unit's effects, newest first, and goes on recording. Returns false if the log was given up. */
     public boolean rollBack() {
-        while (!steps.isEmpty()) {
-            steps.remove(steps.size() - 1).run();
+        while (steps.size() > first) {
+            steps.removeLast().run();
         }
         return isRecording;
     }

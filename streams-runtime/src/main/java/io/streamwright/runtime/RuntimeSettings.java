@@ -14,6 +14,7 @@ import io.streamwright.settings.Dialect;
 import io.streamwright.settings.Strictness;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.SkipScope;
 import io.streamwright.task.graph.MissingSerde;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.transaction.ErrorListener;
@@ -97,7 +98,7 @@ record RuntimeSettings(
                 task.stateMemoryMaxBytes(),
                 Dialect.CURRENT.extractsGlobalTimestampsByDefault() ? task.newExtractor() : FailOnInvalidTimestamp::new,
                 this::globalHandlers,
-                task.skipsWholeRecords(),
+                task.skipScope(),
                 task.time());
     }
 
@@ -195,7 +196,7 @@ record RuntimeSettings(
                                 config.productionExceptionHandler(),
                                 classifier,
                                 errors)),
-                        config.skipsWholeRecords(),
+                        SkipScope.of(config),
                         TimeSettings.of(config)));
     }
 

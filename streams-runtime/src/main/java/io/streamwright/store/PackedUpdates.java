@@ -190,6 +190,7 @@ public final class PackedUpdates<K, V> implements UpdateCache<K, V> {
 
     @Override
     public void drain(Consumer<HeldUpdate<K, V>> action) {
+        undo.giveUp();
         if (spilled != null) {
             drainSpilled(action);
         } else if (lastSerial > 0) { // updates that were undone do not wait, but still take memory

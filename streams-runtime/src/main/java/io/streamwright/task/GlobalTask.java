@@ -24,6 +24,7 @@ import io.streamwright.store.view.TaskView;
 import io.streamwright.store.view.ViewedStore;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.SkipScope;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
@@ -113,7 +114,13 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                 feeds.put(
                         store,
                         new StoreFeed(
-                                store, part, context, handlers, settings.skipsWholeRecords(), extractor, samples));
+                                store,
+                                part,
+                                context,
+                                handlers,
+                                settings.skipScope() == SkipScope.RECORD,
+                                extractor,
+                                samples));
                 positions.put(store, positionsIn(required(locations, store)));
             }
         } catch (Throwable e) {

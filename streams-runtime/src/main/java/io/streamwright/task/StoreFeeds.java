@@ -33,7 +33,7 @@ final class StoreFeeds {
                     definition.subTopology().keeping(keeper),
                     context,
                     handlers,
-                    new SkipScope(definition, settings).isWholeRecord(),
+                    new SkipLimits(definition, settings.skipScope()).undoesRowsOf(keeper),
                     extractor,
                     definition.samples());
             feeds.add(feed);

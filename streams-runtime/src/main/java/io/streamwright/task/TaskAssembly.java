@@ -83,7 +83,11 @@ public record TaskAssembly(
                 features.connectSink();
             }
             instance.connectSources().accept(features);
-            definition.restoredThrough().forEach((store, keeper) -> features.recordSkips(store, keeper, faults));
+            var limits = new SkipLimits(definition, settings.skipScope());
+            definition
+                    .restoredThrough()
+                    .forEach((store, keeper) ->
+                            features.recordSkips(store, keeper, limits.undoesRowsOf(keeper), faults));
             context.work().connect(instance.work(), features::post, features::catchUpOf);
             var task = new Task(
                     settings,
@@ -122,9 +126,9 @@ public record TaskAssembly(
                 input.lookups().clusterId(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
         var faults = new RecordFaults(handlers, output, deadLetters);
-        var scope = new SkipScope(definition, settings);
-        scope.warnIfNarrowed();
-        faults.skipWholeRecords(scope.isWholeRecord());
+        var limits = new SkipLimits(definition, settings.skipScope());
+        limits.warnIfNarrowed();
+        faults.skipIn(limits.ofTask());
         return faults;
     }
 

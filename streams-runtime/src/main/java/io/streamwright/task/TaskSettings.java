@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.SkipScope;
 import io.streamwright.task.time.TimeSettings;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
  * @param newExtractor creates a task's own timestamp extractor, for its sources without one
  * @param newHandlers creates a task's own exception handlers
- * @param skipsWholeRecords whether {@code errors.skip.scope} is {@code record}
+ * @param skipScope which skips undo their records
  * @param time the event-time settings
  */
 public record TaskSettings(
@@ -30,7 +31,7 @@ public record TaskSettings(
         long stateMemoryMaxBytes,
         Supplier<TimestampExtractor> newExtractor,
         Supplier<RecordHandlers> newHandlers,
-        boolean skipsWholeRecords,
+        SkipScope skipScope,
         TimeSettings time) {
 
     /** Returns these settings with the limit on uncommitted store writes divided by the number of {@code tasks}. */
@@ -45,7 +46,7 @@ public record TaskSettings(
                 stateMemoryMaxBytes,
                 newExtractor,
                 newHandlers,
-                skipsWholeRecords,
+                skipScope,
                 time);
     }
 
@@ -59,7 +60,7 @@ public record TaskSettings(
                 stateMemoryMaxBytes,
                 newExtractor,
                 () -> change.apply(newHandlers.get()),
-                skipsWholeRecords,
+                skipScope,
                 time);
     }
 }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ObjectArrays;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
@@ -76,13 +77,26 @@ final class DeadLetterReplayTest {
 
     @Test
     void recordFailsInTwoBranches_isReplayedOnce_andAgainIfItFailsAgain() throws InterruptedException {
+        String[] bySteps = ObjectArrays.concat(SKIPPING, new String[] {"errors.skip.scope", "step"}, String.class);
         harness.write("in", "ann", "tea");
-        harness.runToEnd(failingIn("price", "stock"), SKIPPING);
+        harness.runToEnd(failingIn("price", "stock"), bySteps);
         assertThat(queue.replay(any -> true)).isOne();
 
-        harness.runToEnd(failingIn("stock"), SKIPPING);
+        harness.runToEnd(failingIn("stock"), bySteps);
 
         assertThat(statuses()).containsExactly("price REPLAYED", "stock REPLAYED", "stock WAITING");
+    }
+
+    @Test
+    void recordFailsAfterAnOutput_replayWritesItOnce() throws InterruptedException {
+        harness.write("in", "ann", "tea");
+        harness.runToEnd(failingIn("stock"), SKIPPING);
+        assertThat(harness.read("out")).isEmpty();
+
+        assertThat(queue.replay(any -> true)).isOne();
+        harness.runToEnd(failingIn(), SKIPPING);
+
+        assertThat(harness.read("out")).hasSize(1);
     }
 
     @Test

@@ -25,6 +25,8 @@ final class DeadLetterTimestampTest extends RestoreFixture {
     private final String[] skipping = {
         "errors.dead.letter.queue.topic.name",
         dead,
+        "errors.skip.scope",
+        "step", // so that each branch has a dead letter
         "processing.exception.handler",
         LogAndContinueProcessingExceptionHandler.class.getName()
     };

@@ -160,7 +160,8 @@ final class DeadLettersTest {
         List<Long> aborts = new ArrayList<>();
         runToEnd(faulty(sabotage), settings, app -> aborts.add(app.progress().aborts()));
 
-        assertThat(aborts).containsExactly((long) RECORDS / BATCH);
+        // The three records that fail behind the sabotage are undone by rewinds.
+        assertThat(aborts).containsExactly((long) RECORDS / BATCH + 3);
         assertThat(keys("out")).isEqualTo(numbers(13, 27, 41, 66, 88));
         List<ConsumerRecord<byte[], byte[]>> deadLetters = harness.readBytes("dlq");
         assertThat(deadLetters.stream().map(deadLetter -> text(deadLetter.key())))

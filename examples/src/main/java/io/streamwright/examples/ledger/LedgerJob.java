@@ -133,7 +133,6 @@ public final class LedgerJob extends Job {
                 settings.put(
                         StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                         LogAndContinueProcessingExceptionHandler.class);
-                settings.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
             }
             settings.putAll(overrides);
             Supplier<WatchedApp> start = () ->

@@ -139,6 +139,7 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
                 forwarded.put(idOf(next.after()), next.withRows(next.after(), next.after()));
             }
             OperatorNotes notes = OperatorNotes.of(context);
+            notes.noteEffect();
             notes.without(excluded, () -> HeldUpdates.forward(next, notes, sendsOldValues));
         }
     }

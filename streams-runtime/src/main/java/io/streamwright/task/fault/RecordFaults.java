@@ -113,9 +113,9 @@ public final class RecordFaults implements TransactionalState {
 
     private boolean isContaining;
     private int runningUnits;
-    private boolean skipsWholeRecords;
+    private SkipScope scope = SkipScope.STEP;
 
-    /** For each running unit, outermost first: whether a skip ends it. */
+    /** For each running unit, outermost first: whether a skip may end it. */
     private final BitSet wholeUnits = new BitSet();
 
     /**
@@ -165,9 +165,13 @@ public final class RecordFaults implements TransactionalState {
         return lacksOffsets.getAsBoolean();
     }
 
-    /** Makes the response {@code RESUME} end the running unit of work, and not only the failing step. */
-    public void skipWholeRecords(boolean whole) {
-        skipsWholeRecords = whole;
+    /** Sets which responses {@code RESUME} end the running unit of work, and not only the failing step. */
+    public void skipIn(SkipScope ofTask) {
+        scope = ofTask;
+    }
+
+    public SkipScope scope() {
+        return scope;
     }
 
     public void assessSkipsWith(SkipImpact impact) {
@@ -179,14 +183,25 @@ public final class RecordFaults implements TransactionalState {
         return handlers.maySkip();
     }
 
+    /** Returns whether any skip may undo its record. */
     public boolean skipsWholeRecords() {
-        return skipsWholeRecords;
+        return scope != SkipScope.STEP;
     }
 
     /** Starts a unit of work, and returns the argument for {@link #takeSkips}. Its dead letters wait for its end. */
     public int unitStarted(boolean isSkippedWhole) {
         wholeUnits.set(runningUnits++, isSkippedWhole);
         return skips.size();
+    }
+
+    /** Lets no skip end the running unit. */
+    public void skipOnlyStepsOfUnit() {
+        wholeUnits.clear(runningUnits - 1);
+    }
+
+    /** Returns whether the last skip of the unit that has just ended has cut it short. */
+    public boolean hasEndedItsUnit(Skip last) {
+        return wholeUnits.get(runningUnits) && scope.covers(last);
     }
 
     /** Returns whether a handler has skipped a failure of a node in the running unit. */
@@ -724,15 +739,16 @@ public final class RecordFaults implements TransactionalState {
             write(skip, skip.at().isDerived()); // a record that was only read, or else a punctuation
             return;
         }
+        boolean endsUnit = wholeUnits.get(runningUnits - 1) && scope.covers(skip);
         if (skips.size() >= MAX_WAITING_SKIPS
                 && runningUnits == 1
-                && !wholeUnits.get(0)
+                && !endsUnit
                 && !skip.at().isDerived()) {
             write(skip, true); // the unit goes on, and may yet have effects
             return;
         }
         skips.add(skip);
-        if (wholeUnits.get(runningUnits - 1)) {
+        if (endsUnit) {
             throw unwind(new RecordSkippedException(false));
         }
     }

@@ -447,7 +447,7 @@ public final class NodeContext extends TaskWideContext
         Derivations.Unit outerUnit = cursor.unit();
         Record<?, ?> record = cursor.record();
         long timestamp = cursor.timestamp();
-        cursor.noteEffect(); // of the record that has triggered it
+        cursor.noteUndoableEffect(); // of the record that has triggered it
         cursor.held(result);
         cursor.unit(null);
         try {

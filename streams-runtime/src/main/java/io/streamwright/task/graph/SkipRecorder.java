@@ -26,6 +26,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
 
     private final String store;
     private final String keeper;
+    private final boolean undoesRows;
     private final InputQueue queue;
     private final StartOffsets starts;
     private final InputSource source;
@@ -41,16 +42,19 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
      * Wraps the source of a queue.
      *
      * @param keeper the processor that writes the store
+     * @param undoesRows whether a restore leaves out all of a skipped record, so that the task may do the same
      */
     public SkipRecorder(
             String store,
             String keeper,
+            boolean undoesRows,
             InputQueue queue,
             StartOffsets starts,
             TaskContext context,
             RecordFaults faults) {
         this.store = store;
         this.keeper = keeper;
+        this.undoesRows = undoesRows;
         this.queue = queue;
         this.starts = starts;
         this.source = queue.source();
@@ -100,7 +104,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
         long effects = context.cursor().effects();
         context.cursor().undoLog().giveUp(); // the skipped offsets depend on the effects
         try {
-            source.process(record);
+            deliver(source, record);
         } finally { // a record that is skipped whole ends with an exception
             if (faults.isSkippingAt(keeper)) {
                 if (context.cursor().effects() == effects) {
@@ -111,6 +115,13 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
                 warnOfSkips("it has skipped offset=", offset);
             }
         }
+    }
+
+    private void deliver(InputSource to, Record<@Nullable Object, @Nullable Object> record) {
+        if (!undoesRows) {
+            faults.skipOnlyStepsOfUnit();
+        }
+        to.process(record);
     }
 
     private void warnOfSkips(String cause, long causeOffset) {
@@ -150,7 +161,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
 
             @Override
             public void process(Record<@Nullable Object, @Nullable Object> record) {
-                inner.process(record);
+                deliver(inner, record);
                 if (!faults.isSkippingAt(keeper) && !skipped.wasAccepted(replayedOffset)) {
                     skipped.remove(replayedOffset);
                 }

@@ -44,11 +44,11 @@ final class UserFields {
         Lists.reverse(steps.subList(mark, steps.size())).forEach(Runnable::run);
     }
 
-    /** The steps of an inner unit can go, because the outer one needs a rewind from now on. */
+    /** The steps of an inner unit stay while the outer one can be undone without a rewind. */
     void unitEnded(int mark) {
         runningUnits--;
-        while (steps.size() > mark) {
-            steps.remove(steps.size() - 1);
+        while (steps.size() > mark && !undo.isRecording()) {
+            steps.removeLast();
         }
     }
 

@@ -7,8 +7,10 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Skip;
+import io.streamwright.task.fault.SkipScope;
 import io.streamwright.task.fault.Verdicts.Verdict;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.UndoLog;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Runs a task's units of work: input records, results of calls, timers, and results that an operator has held back. The last
  * kind can run within another unit. A failure belongs to the innermost one.
  *
- * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> The task
- * returns to the mark before the unit if the {@link io.streamwright.topology.UndoLog} has all of its effects. Otherwise it
+ * <p><b>Invariant: no transaction commits an effect of a unit whose skip the {@link SkipScope} covers.</b> The task
+ * returns to the mark before the unit if the {@link UndoLog} has all of its effects. Otherwise it
  * rewinds, and leaves the unit out when it comes again. So an operator needs no undo of its own to be correct. {@link
  * Cursor#effects} says what counts as an effect. A result that {@linkplain Setbacks#canUndoResults never comes again} cannot be
  * left out, so only its failing step is skipped. The same holds for any unit while a rewind would lose the punctuations that
@@ -61,32 +63,42 @@ public final class WorkUnits {
         long effectsBefore = task.cursor().effects();
         UserFields fields = task.cursor().userFields();
         int fieldsMark = isWhole ? fields.unitStarted() : 0;
-        if (isWhole) {
-            task.clocks().mark();
-            task.time().markClosings();
-            task.cursor().undoLog().start();
-        }
+        Runnable endRecording = isWhole ? startRecording() : null;
         try {
             List<Skip> skips = attempt(id, isWhole, work);
             if (skips.isEmpty()) {
                 return true;
             }
             boolean hasEffects = task.cursor().effects() != effectsBefore;
-            if (isWhole) {
+            boolean isUndone = faults.hasEndedItsUnit(skips.getLast());
+            if (isUndone) {
                 undo(id, skips, earlier, hasEffects);
                 fields.restore(fieldsMark);
-            } else if (wantsWhole) {
+            } else if (wantsWhole && !isWhole && faults.scope().covers(skips.getLast())) {
                 warnOfPunctuations();
             }
+            task.cursor().undoLog().giveUp(); // only a rewind takes the handlers' decisions back
             skips.forEach(skip -> faults.write(
-                    skip, (hasEffects && !isWhole) || earlier != EarlierEffects.NONE, emissionOf(emitter, isWhole)));
-            return !isWhole;
+                    skip, (hasEffects && !isUndone) || earlier != EarlierEffects.NONE, emissionOf(emitter, isUndone)));
+            return !isUndone;
         } finally {
-            task.cursor().undoLog().giveUp();
-            if (isWhole) {
+            if (endRecording != null) {
+                endRecording.run();
                 fields.unitEnded(fieldsMark);
             }
         }
+    }
+
+    /** Marks the task's times and effects, and returns the action that ends the recording. */
+    private Runnable startRecording() {
+        UndoLog log = task.cursor().undoLog();
+        if (log.isRecording()) { // the outer unit loses its marks
+            log.add(task.clocks().returnToMark());
+            log.add(task.time().returnClosingsToMark());
+        }
+        task.clocks().mark();
+        task.time().markClosings();
+        return log.start();
     }
 
     private Optional<DeadLetterFacts.Emission> emissionOf(@Nullable GraphNode node, boolean isWhole) {
@@ -129,14 +141,14 @@ public final class WorkUnits {
     }
 
     private void undo(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
+        task.clocks().returnToMark().run(); // first, since the log has the earlier marks
+        task.time().returnClosingsToMark().run();
         if (earlier == EarlierEffects.UNCOMMITTED || (!task.cursor().undoLog().rollBack() && hasEffects)) {
             task.setbacks()
                     .verdicts()
                     .add(new Verdict(id.get(), skips.getFirst().error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
-        task.clocks().resetToMark();
-        task.time().resetClosingsToMark();
     }
 
     /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
@@ -158,11 +170,15 @@ public final class WorkUnits {
                 ? null
                 : setbacks.verdicts().take(id.get());
         if (verdict != null) {
+            task.cursor().undoLog().giveUp();
             leaveOut(verdict, node, record, true);
             return;
         }
         int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
         boolean isWhole = maySkipWhole && faults.skipsWholeRecords() && (setbacks == null || setbacks.canUndoResults());
+        if (!isWhole) {
+            task.cursor().undoLog().giveUp();
+        }
         run(id, EarlierEffects.LASTING, isWhole, node, () -> runIn(node, record, work));
         if (setbacks != null
                 && setbacks.search().isActive()

@@ -80,7 +80,7 @@ public final class TaskTime implements TransactionalState {
         markedInOrderTime = inOrderTime;
     }
 
-    /** Remembers the closings for {@link #resetClosingsToMark}. Unlike the times, a derived result can advance them too. */
+    /** Remembers the closings for {@link #returnClosingsToMark}. Unlike the times, a derived result can advance them too. */
     public void markClosings() {
         markedClosings.clear();
     }
@@ -90,9 +90,13 @@ public final class TaskTime implements TransactionalState {
         inOrderTime = markedInOrderTime;
     }
 
-    public void resetClosingsToMark() {
-        closings.putAll(markedClosings);
-        closings.values().removeIf(closeMs -> closeMs == UNKNOWN);
+    /** Returns the step that undoes the closings from the mark until now. */
+    public Runnable returnClosingsToMark() {
+        Map<String, Long> marked = Map.copyOf(markedClosings);
+        return () -> {
+            closings.putAll(marked);
+            closings.values().removeIf(closeMs -> closeMs == UNKNOWN);
+        };
     }
 
     /** Clears all times. The caller restores the committed ones with {@link #advance} and {@link #close}. */

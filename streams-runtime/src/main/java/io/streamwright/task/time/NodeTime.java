@@ -78,12 +78,8 @@ public final class NodeTime {
     private long storeTimeMs = UNKNOWN;
     private long streamTimeMs = UNKNOWN;
 
-    // The values at a mark of the task.
+    /** The last mark of the task for which it has kept its times. */
     private long mark;
-    private long markedNewestMs;
-    private long markedForwardedMs;
-    private long markedShiftMs;
-    private boolean markedHasForwarded;
 
     NodeTime(OperatorClocks task, TopologyNode node, List<NodeTime> parents) {
         this.task = task;
@@ -133,19 +129,16 @@ public final class NodeTime {
     private void keepForMark() {
         if (mark != task.currentMark()) {
             mark = task.currentMark();
-            markedNewestMs = newestMs;
-            markedForwardedMs = newestForwardedMs;
-            markedShiftMs = shiftMs;
-            markedHasForwarded = hasForwarded;
-        }
-    }
-
-    void resetToMark() {
-        if (mark == task.currentMark()) {
-            newestMs = markedNewestMs;
-            newestForwardedMs = markedForwardedMs;
-            shiftMs = markedShiftMs;
-            hasForwarded = markedHasForwarded;
+            long markedNewestMs = newestMs;
+            long markedForwardedMs = newestForwardedMs;
+            long markedShiftMs = shiftMs;
+            boolean markedHasForwarded = hasForwarded;
+            task.keep(() -> {
+                newestMs = markedNewestMs;
+                newestForwardedMs = markedForwardedMs;
+                shiftMs = markedShiftMs;
+                hasForwarded = markedHasForwarded;
+            });
         }
     }
 

@@ -5,6 +5,7 @@ import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +35,9 @@ public final class OperatorClocks {
 
     private final Map<String, NodeTime> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
+
+    /** Restores the times of each node and clock that a record has reached since the mark. */
+    private final List<Runnable> resets = new ArrayList<>();
 
     private BooleanSupplier budget = () -> true;
     private BooleanSupplier mustPause = () -> false;
@@ -266,19 +270,24 @@ public final class OperatorClocks {
         return paused || pass != null;
     }
 
-    /** Makes nodes and clocks remember their times for {@link #resetToMark}, which each does when a record first reaches it. */
+    /** Makes nodes and clocks remember their times for {@link #returnToMark}, which each does when a record first reaches it. */
     public void mark() {
         mark++;
+        resets.clear();
     }
 
     long currentMark() {
         return mark;
     }
 
-    /** Undoes what records have done to the times since the mark. No pass may have run, and no result been emitted. */
-    public void resetToMark() {
-        nodes.values().forEach(NodeTime::resetToMark);
-        clocks.values().forEach(SharedClock::resetToMark);
+    void keep(Runnable reset) {
+        resets.add(reset);
+    }
+
+    /** Returns the step that undoes what records have done to the times since the mark. No pass may run before it. */
+    public Runnable returnToMark() {
+        List<Runnable> kept = List.copyOf(resets);
+        return () -> kept.forEach(Runnable::run);
     }
 
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */

@@ -51,10 +51,8 @@ final class SharedClock implements OperatorClock {
     /** The {@link NodeTime#firmMs} of the last pass. */
     private long firmMs = NONE;
 
-    // The values at a mark of the task.
+    /** The last mark of the task for which it has kept its times. */
     private long mark;
-    private long markedNewestMs;
-    private long markedTimeMs;
 
     /** Creates a clock at its committed time, or else at {@code unsavedMs}. */
     SharedClock(
@@ -105,8 +103,12 @@ final class SharedClock implements OperatorClock {
     public long observe(long timestamp) {
         if (mark != task.currentMark()) {
             mark = task.currentMark();
-            markedNewestMs = newestMs;
-            markedTimeMs = timeMs;
+            long markedNewestMs = newestMs;
+            long markedTimeMs = timeMs;
+            task.keep(() -> {
+                newestMs = markedNewestMs;
+                timeMs = markedTimeMs;
+            });
         }
         newestMs = Math.max(newestMs, timestamp);
         task.decideWaits();
@@ -114,13 +116,6 @@ final class SharedClock implements OperatorClock {
             timeMs = Math.max(timeMs, newestMs);
         }
         return timeMs;
-    }
-
-    void resetToMark() {
-        if (mark == task.currentMark()) {
-            newestMs = markedNewestMs;
-            timeMs = markedTimeMs;
-        }
     }
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
@@ -24,13 +25,14 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With {@code errors.skip.scope=record}, a skipped record leaves nothing but its dead letter. */
+/** A skipped record leaves nothing but its dead letter. */
 final class SkipWholeRecordTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final Multiset<String> runs = HashMultiset.create();
@@ -61,7 +63,7 @@ final class SkipWholeRecordTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"record, -15, none", "step, -35, kept"})
+    @CsvSource({", -15, none", "record, -15, none", "step, -35, kept"})
     void transferFailsAfterItsDebit_scopeDecidesWhetherTheDebitStays(String scope, long ofAnn, String effects) {
         addTransfers(input());
         try (var app = new SkippingApp(builder, scope)) {
@@ -79,10 +81,43 @@ final class SkipWholeRecordTest {
     }
 
     @ParameterizedTest
+    @CsvSource({", ann=1 zoe=x", "record, ann=1"})
+    void handlerReturnsNoDeadLetter_archiveKeepsTheRecordByDefault(String scope, String archived) {
+        KStream<String, String> in = input();
+        in.to("archive");
+        in.foreach((key, value) -> failIf(value.equals("x")));
+        in.to("later");
+        var silent = new LogAndContinueProcessingExceptionHandler() {
+            @Override
+            public void configure(Map<String, ?> configs) {} // so it has no topic
+        };
+        try (var app = new SkippingApp(builder, scope, Map.of("processing.exception.handler", silent))) {
+            app.pipe("ann=1", "zoe=x");
+
+            assertThat(List.of(app.read("archive"), app.read("later"))).containsOnly(List.of(archived.split(" ")));
+        }
+    }
+
+    @Test
+    void tableReusesItsSourceTopic_getsNoChangelog_andRecordsOfTheStreamAreSkippedWhole() {
+        addTransfers(input().leftJoin(builder.table("accounts"), (amount, account) -> amount));
+        try (var app = new SkippingApp(builder, null, Map.of("topology.optimization", "all"))) {
+            app.driver
+                    .createInputTopic("accounts", new StringSerializer(), new StringSerializer())
+                    .pipeInput("bob", "open");
+
+            app.pipe("bob=10", "zoe=20");
+
+            assertThat(app.driver.getKeyValueStore("balances").get("ann")).isEqualTo(-10L);
+            assertThat(app.driver.producedTopicNames()).noneMatch(topic -> topic.contains("accounts"));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rowsThatATestHasPutIntoAStore_surviveTheRewind(boolean commitsByHand) {
         addTransfers(SkippingApp.needingRewinds(input()));
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             if (commitsByHand) {
                 app.driver.commitByHand();
             }
@@ -99,7 +134,7 @@ final class SkipWholeRecordTest {
     @Test
     void manyRecordsFailAfterAWrite_noneRunsMoreThanTwice_andTheHandlerIsAskedOnce() {
         addTransfers(SkippingApp.needingRewinds(input()));
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.driver.commitByHand();
             IntStream.range(0, 100).forEach(index -> app.pipe(index % 10 > 7 ? "zoe=1" : index + "=1"));
             app.driver.commit();
@@ -119,7 +154,7 @@ final class SkipWholeRecordTest {
                 .aggregate(() -> "0", (key, value, sum) -> SkippingApp.sum(sum, value))
                 .toStream((window, sum) -> window.key())
                 .to("out");
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.driver.commitByHand();
             app.pipe("ann=1@0", "zoe=x@9000", "bob=2@1");
             app.driver.commit();
@@ -135,7 +170,7 @@ final class SkipWholeRecordTest {
         input().distinct(Duration.ofSeconds(9))
                 .peek((key, value) -> failIf(!isFixed))
                 .to("out");
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.pipe("ann=1");
             isFixed = true;
             app.pipe("ann=1", "ann=1");
@@ -150,7 +185,7 @@ final class SkipWholeRecordTest {
         in.to("before");
         in.mapValues(value -> value.repeat(Integer.parseInt(value))).to("large");
         in.to("after");
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.pipe("zoe=999999", "ann=1");
 
             assertThat(List.of(app.read("before"), app.read("large"), app.read("after")))
@@ -173,7 +208,7 @@ final class SkipWholeRecordTest {
                 })
                 .peek((key, value) -> failIf(value.equals("x")))
                 .to("out");
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.pipe("zoe=x", "ann=1");
 
             assertThat(app.read("out")).containsExactly("ann=1");
@@ -197,7 +232,7 @@ final class SkipWholeRecordTest {
                         Materialized.with(null, texts))
                 .toStream()
                 .to("out");
-        try (var app = new SkippingApp(builder, "record", Map.of("dsl.aggregates.as.objects", true))) {
+        try (var app = new SkippingApp(builder, null, Map.of("dsl.aggregates.as.objects", true))) {
             app.driver.commitByHand();
             app.pipe("ann=1", "ann=2", "ann=3", "ann=x", "ann=4");
             app.driver.commit();
@@ -244,7 +279,7 @@ final class SkipWholeRecordTest {
                 builder.<String, String>stream("in").peek((key, value) -> failIf(value.equals("-1")));
         holder.behind(in, builder).to("out");
         in.foreach((key, value) -> failIf(value.equals("-2")));
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             List<String> output = new ArrayList<>();
             for (String record : input) {
                 app.pipe(record);

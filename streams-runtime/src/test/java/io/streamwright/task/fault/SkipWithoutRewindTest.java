@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.SessionWindowedKStream;
+import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueTransformerWithKey;
@@ -38,6 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A record that is undone within its transaction leaves no trace, and no other record runs again. */
 final class SkipWithoutRewindTest {
     private static final String COMMIT = "commit";
+    private static final JoinWindows NEAR = JoinWindows.ofTimeDifferenceWithNoGrace(ofSeconds(1));
     private static final TimerStore<String, String> TIMERS = new TimerStore<>("due", Serdes.String(), Serdes.String());
 
     enum Work {
@@ -57,6 +63,15 @@ final class SkipWithoutRewindTest {
         TABLE_LOOKUP,
         HOPPING_WINDOWS,
         SLIDING_WINDOWS,
+        FINAL_WINDOWS,
+        SESSIONS,
+        UNCACHED_SESSIONS,
+        FINAL_SESSIONS,
+        INNER_JOIN,
+        SELF_JOIN,
+        OUTER_JOIN,
+        WINDOWS_BEHIND_JOIN,
+        PROCESSOR_BEHIND_JOIN,
         PROCESSOR;
 
         KStream<?, String> on(KStream<String, String> in, StreamsBuilder builder) {
@@ -83,8 +98,47 @@ final class SkipWithoutRewindTest {
                             .windowedBy(SlidingWindows.ofTimeDifferenceWithNoGrace(ofSeconds(1)))
                             .reduce(SkippingApp::sum)
                             .toStream();
+                case FINAL_WINDOWS -> finalWindows(in);
+                case SESSIONS -> sessions(in).reduce(SkippingApp::sum).toStream();
+                case UNCACHED_SESSIONS ->
+                    sessions(in)
+                            .reduce(
+                                    SkippingApp::sum,
+                                    Materialized.<String, String, SessionStore<Bytes, byte[]>>as("sessions")
+                                            .withCachingDisabled())
+                            .toStream();
+                case FINAL_SESSIONS ->
+                    sessions(in)
+                            .emitStrategy(EmitStrategy.onWindowClose())
+                            .reduce(SkippingApp::sum)
+                            .toStream();
+                case INNER_JOIN -> in.join(in.filter((key, value) -> value.endsWith("3")), SkippingApp::sum, NEAR);
+                case SELF_JOIN -> in.join(in, SkippingApp::sum, NEAR);
+                case OUTER_JOIN -> outerJoin(in);
+                case WINDOWS_BEHIND_JOIN -> finalWindows(outerJoin(in));
+                case PROCESSOR_BEHIND_JOIN -> outerJoin(in).process(Numbers::new);
                 case PROCESSOR -> in.process(EveryStore::new, EveryStore.addTo(builder));
             };
+        }
+
+        private static KStream<Windowed<String>, String> finalWindows(KStream<String, String> in) {
+            return in.groupByKey()
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(ofSeconds(1)))
+                    .emitStrategy(EmitStrategy.onWindowClose())
+                    .reduce(SkippingApp::sum)
+                    .toStream();
+        }
+
+        private static SessionWindowedKStream<String, String> sessions(KStream<String, String> in) {
+            return in.groupByKey().windowedBy(SessionWindows.ofInactivityGapWithNoGrace(ofSeconds(1)));
+        }
+
+        private static KStream<String, String> outerJoin(KStream<String, String> in) {
+            return in.filterNot((key, value) -> value.endsWith("7"))
+                    .outerJoin(
+                            in.filter((key, value) -> value.endsWith("7")),
+                            (left, right) -> Objects.toString(left, "") + Objects.toString(right, ""),
+                            NEAR);
         }
 
         private static KTable<String, String> sums(KStream<String, String> in) {
@@ -134,7 +188,8 @@ final class SkipWithoutRewindTest {
                 .selectKey((key, value) -> key.toString())
                 .to("out");
         in.foreach((key, value) -> failIf(value.startsWith("-")));
-        try (var app = new SkippingApp(builder, "record", Map.of("application.id", "app"))) {
+        try (var app = new SkippingApp(
+                builder, null, Map.of("application.id", "app", "topology.optimization", "single.store.self.join"))) {
             app.driver.commitByHand();
             for (String record : input) {
                 if (record.equals(COMMIT)) {
@@ -270,7 +325,7 @@ final class SkipWithoutRewindTest {
 
     private static List<String> warningsOfRejecting(StreamsBuilder builder, String... output) {
         return Warnings.of("io.streamwright.task.graph.UserFields", () -> {
-            try (var app = new SkippingApp(builder, "record")) {
+            try (var app = new SkippingApp(builder)) {
                 app.pipe("k=1", "x=bad", "k=2", "x=bad", "k=3");
                 assertThat(app.read("out")).containsExactly(output);
             }
@@ -302,7 +357,7 @@ final class SkipWithoutRewindTest {
                     Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(store), Serdes.String(), Serdes.String()));
         }
         rest.accept(in, in.process(processor, "rows", "others"));
-        try (var app = new SkippingApp(builder, "record")) {
+        try (var app = new SkippingApp(builder)) {
             app.driver.commitByHand();
             app.pipe("k=1", "k=2", "x=bad", "k=3");
             app.driver.commit();

@@ -29,6 +29,11 @@ final class SkippingApp implements AutoCloseable {
     final TopologyTestDriver driver;
     int handlerCalls;
 
+    /** Sets no scope. */
+    SkippingApp(StreamsBuilder builder) {
+        this(builder, null);
+    }
+
     SkippingApp(StreamsBuilder builder, String scope) {
         this(builder, scope, Map.of());
     }
@@ -42,7 +47,9 @@ final class SkippingApp implements AutoCloseable {
         settings.put("processing.exception.handler", new CountingHandler());
         settings.put("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
         settings.put("errors.dead.letter.queue.topic.name", "dead");
-        settings.put("errors.skip.scope", scope);
+        if (scope != null) {
+            settings.put("errors.skip.scope", scope);
+        }
         settings.putAll(more);
         driver = new TopologyTestDriver(builder.build(settings), settings, Instant.EPOCH);
     }

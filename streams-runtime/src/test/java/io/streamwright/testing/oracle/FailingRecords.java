@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
- * Makes records fail under {@code errors.skip.scope=record}, and knows the dead letters that must come of them.
+ * Makes records fail, and knows the dead letters that must come of them.
  *
  * <p>The {@linkplain Workload#isBad bad records} of the input are no part of the batch computation. They fail at a random
  * step or serde of their first task, and otherwise in its last branch. Good records fail at a <em>gate</em>, which is the last
@@ -104,7 +104,7 @@ final class FailingRecords {
     void finish(Properties settings) {
         if (areOn()) {
             lastBranches.forEach(Runnable::run);
-            settings.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
+            chooseScope(choices, settings);
         }
         if (areOn() || choices.has(Feature.REGISTRY_OUTAGES)) {
             settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, TOPIC);
@@ -116,6 +116,13 @@ final class FailingRecords {
             settings.put(
                     StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
                     LogAndContinueProductionExceptionHandler.class);
+        }
+    }
+
+    /** Most users leave the scope to its default. */
+    static void chooseScope(Choices choices, Properties settings) {
+        if (choices.dice("skip scope").oneIn(3)) {
+            settings.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
         }
     }
 

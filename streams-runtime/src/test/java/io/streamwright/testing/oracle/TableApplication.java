@@ -118,7 +118,7 @@ final class TableApplication implements Application {
         Properties drawn = Disturbances.settings(choices);
         drawn.put(StreamsConfig.STRICT_CONFIG, !choices.has(Feature.LENIENT));
         if (choices.has(Feature.SKIPS)) {
-            drawn.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
+            FailingRecords.chooseScope(choices, drawn);
             drawn.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, FailingRecords.TOPIC);
             drawn.put(
                     StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,

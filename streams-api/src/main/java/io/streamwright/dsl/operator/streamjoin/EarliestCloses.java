@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.streamjoin;
 
 import io.streamwright.processor.StateStore;
+import io.streamwright.topology.UndoLog;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -47,6 +48,18 @@ final class EarliestCloses {
          */
         void lower(long newCloseMs) {
             closeMs = Math.min(closeMs, newCloseMs);
+        }
+
+        /** Lets a recording log undo the changes that follow. */
+        void prepareUndo(UndoLog undo) {
+            if (undo.isRecording()) {
+                long formerCloseMs = closeMs;
+                long formerEntries = entries;
+                undo.add(() -> {
+                    closeMs = formerCloseMs;
+                    entries = formerEntries;
+                });
+            }
         }
 
         void set(long newCloseMs) {

@@ -12,6 +12,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.Undoable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param <VOut> the results
  */
 final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
-        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> {
+        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinStreams.class);
 
     private final StreamJoinWork<K, V1, V2, VOut> work;

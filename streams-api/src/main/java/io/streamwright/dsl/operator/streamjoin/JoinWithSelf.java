@@ -7,6 +7,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.Undoable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 final class JoinWithSelf<K, V, VOut extends @Nullable Object>
-        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> {
+        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinWithSelf.class);
 
     private final JoinBounds bounds;

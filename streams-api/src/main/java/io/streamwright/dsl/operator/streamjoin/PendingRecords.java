@@ -117,8 +117,12 @@ final class PendingRecords<K, V1, V2> {
         return new PendingKey(timestamp, side, bytes).toBytes();
     }
 
-    /** Removes and emits the records whose windows have closed, in timestamp order, right before left on ties. */
+    /**
+     * Removes and emits the records whose windows have closed, in timestamp order, right before left on ties. Call it before a record
+     * adds or removes any, so that its skip can undo that.
+     */
     void takeClosed(OperatorNotes context, Receiver<K, V1, V2> receiver) {
+        earliestClose.prepareUndo(context.undoLog());
         long streamTimeMs = clock.timeMs();
         if (!earliestClose.isBefore(streamTimeMs)) {
             return;
@@ -141,6 +145,7 @@ final class PendingRecords<K, V1, V2> {
                 if (bounds.keeps(pending.side())
                         && bounds.closeMs(pending.side(), pending.timestamp()) < streamTimeMs) {
                     if (!clock.mayEmit()) {
+                        context.noteEffect();
                         pausedAt = entry.key;
                         pausedTimeMs = streamTimeMs;
                         return;

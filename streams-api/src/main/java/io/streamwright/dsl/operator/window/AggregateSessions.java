@@ -26,6 +26,7 @@ import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
+import io.streamwright.topology.Undoable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class AggregateSessions<K, V extends @Nullable Object, A>
-        extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit {
+        extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit, Undoable {
     private static final Logger logger = LoggerFactory.getLogger(AggregateSessions.class);
 
     private final SessionWindows windows;

@@ -98,7 +98,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
 
     @Override
     public boolean isUndoable() {
-        return slices == null && finals == null && windowing.isUniform();
+        return slices == null && windowing.isUniform();
     }
 
     @Override

@@ -130,6 +130,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     void emitUpTo(long closeMs) {
         long closedMs = closedMs();
         if (rowsDone != OperatorClock.NONE) {
+            context.noteEffect();
             emitRange(closedMs, true);
         }
         if (rowsDone == OperatorClock.NONE && closeMs > closedMs) {
@@ -157,6 +158,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
                 }
                 isAnyDue = true;
                 if (!clock.mayEmit()) {
+                    context.noteEffect(); // the place in the range is on the heap
                     return;
                 }
                 rowsDone++;
