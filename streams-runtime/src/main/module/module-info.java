@@ -27,13 +27,13 @@ module io.streamwright.runtime {
     exports io.streamwright.log.kafka to
             kafka.clients; // the consumer instantiates the group assignor
 
-    uses io.streamwright.log.client.LogProvider;
+    uses io.streamwright.log.client.LogKind;
     uses io.streamwright.runtime.inspection.Inspector.Provider;
     uses io.streamwright.store.committed.PersistentStorageProvider;
     uses io.streamwright.store.snapshot.Bucket.Provider;
     uses io.streamwright.topology.Tracer.Provider;
 
-    provides io.streamwright.log.client.LogProvider with
+    provides io.streamwright.log.client.LogKind with
             io.streamwright.log.embedded.EmbeddedLogProvider,
             io.streamwright.log.kafka.KafkaLogProvider;
     provides io.streamwright.state.spec.StoreProvider with

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Suppliers;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.EngineLog;
-import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.client.Refusals;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
@@ -181,7 +181,7 @@ final class WriterPosition {
      * only by the transactional id, so a new producer need not wait for the group's session timeout after its predecessor
      * was killed.
      */
-    private record NoMember(String groupId) implements GroupMembership {
+    private record NoMember(String groupId) implements SoleMembership {
         @Override
         public String memberId() {
             return "";

@@ -14,11 +14,6 @@ import java.util.Map;
 record SuppliedClients(LogProvider logs, KafkaClientSupplier clients) implements LogProvider {
 
     @Override
-    public boolean accepts(String address) {
-        return logs.accepts(address);
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         Map<String, Object> settings = new HashMap<>(config);
         settings.put(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG, clients);

@@ -75,7 +75,7 @@ final class TaskWriters {
                 .filter(topic -> !topic.isBlank())
                 .map(topic -> ShadowTopics.writtenFor(topic, config))
                 .collect(Collectors.toSet());
-        GroupCommitSupport support = GroupCommitSupport.of(log);
+        GroupCommitSupport support = log.groupCommit();
         var committerSettings = new CommitterSettings(
                 settings.applicationId(),
                 Duration.ofMillis(settings.task().transactionTimeoutMs()),

@@ -3,7 +3,6 @@ package io.streamwright.testing;
 import com.google.common.collect.Maps;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BrokerlessClient;
-import io.streamwright.log.client.BrokerlessTopics;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.GroupCommitSupport;
@@ -12,11 +11,10 @@ import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.LogGauge;
 import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.OffsetQuery;
 import io.streamwright.log.client.ReaderOptions;
-import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -24,11 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Wraps the test driver's log so that the application reads and commits consecutive input offsets, without gaps for
@@ -56,7 +53,7 @@ record DriverLogClient(EngineLog log, Supplier<InputOffsets> offsets, Consumer<T
     }
 
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
+    public GroupCommitSupport groupCommit() {
         return log.groupCommit();
     }
 
@@ -141,8 +138,10 @@ record DriverLogClient(EngineLog log, Supplier<InputOffsets> offsets, Consumer<T
         }
     }
 
-    private final class Topics implements BrokerlessTopics {
-        private final LogAdmin topics = log.topics();
+    private final class Topics extends ForwardingTopics {
+        Topics() {
+            super(log.topics());
+        }
 
         private Map<TopicPartition, Long> fromLog(Map<TopicPartition, Long> logOffsets) {
             return Map.copyOf(Maps.transformEntries(logOffsets, offsets.get()::fromLog));
@@ -174,43 +173,8 @@ record DriverLogClient(EngineLog log, Supplier<InputOffsets> offsets, Consumer<T
         }
 
         @Override
-        public Set<String> names() {
-            return topics.names();
-        }
-
-        @Override
-        public Optional<TopicSpec> describe(String topic) {
-            return topics.describe(topic);
-        }
-
-        @Override
         public void create(TopicSpec spec) {
             createTopic.accept(spec);
-        }
-
-        @Override
-        public int replicationFactor(String topic) {
-            return topics.replicationFactor(topic);
-        }
-
-        @Override
-        public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
-            topics.alterConfig(topic, set, remove);
-        }
-
-        @Override
-        public void backup(Path target) {
-            topics.backup(target);
-        }
-
-        @Override
-        public void checkCreation(TopicSpec spec) {
-            topics.checkCreation(spec);
-        }
-
-        @Override
-        public void checkGrowth(String topic, int count) {
-            topics.checkGrowth(topic, count);
         }
 
         @Override
@@ -219,79 +183,17 @@ record DriverLogClient(EngineLog log, Supplier<InputOffsets> offsets, Consumer<T
         }
 
         @Override
-        public void confirmConfig(String topic) {
-            topics.confirmConfig(topic);
-        }
-
-        @Override
-        public void delete(String topic) {
-            topics.delete(topic);
-        }
-
-        @Override
-        public void deleteGroup(String groupId) {
-            topics.deleteGroup(groupId);
-        }
-
-        @Override
-        public Set<String> groupIds() {
-            return topics.groupIds();
-        }
-
-        @Override
-        public void growTo(String topic, int count) {
-            topics.growTo(topic, count);
-        }
-
-        @Override
-        public boolean hasMembers(String groupId) {
-            return topics.hasMembers(groupId);
-        }
-
-        @Override
-        public boolean listsAllGroups() {
-            return topics.listsAllGroups();
-        }
-
-        @Override
         public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
             return fromLog(topics.tombstoneHorizons(partitions));
         }
 
         @Override
-        public OptionalLong tombstoneRetentionMs(String topic) {
-            return topics.tombstoneRetentionMs(topic);
-        }
-
-        @Override
-        public List<TransactionListing> transactions() {
-            return topics.transactions();
-        }
-
-        @Override
-        public Map<String, String> unconfirmedConfig(String topic) {
-            return topics.unconfirmedConfig(topic);
-        }
-
-        @Override
-        public boolean canDelete() {
-            return topics.canDelete();
-        }
-
-        @Override
-        public Map<String, Uuid> topicIds(Collection<String> names) {
-            return topics.topicIds(names);
-        }
-
-        @Override
-        public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
-                String groupId, Collection<TopicPartition> partitions) {
-            return topics.committedOffsets(groupId, partitions);
-        }
-
-        @Override
-        public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
-            return topics.lastCommittedOffsets(groupId);
+        public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+                Collection<TopicPartition> partitions, OffsetQuery query) {
+            return Map.copyOf(Maps.transformEntries(
+                    topics.requestOffsets(partitions, query),
+                    (partition, offset) ->
+                            offset.thenApply(found -> offsets.get().fromLog(partition, found))));
         }
     }
 }

@@ -74,11 +74,6 @@ public final class FaultyLog implements LogProvider {
     }
 
     @Override
-    public boolean accepts(String address) {
-        return log.accepts(address);
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         return wrap(faults.get(Invocation.of(LogCall.OPEN_LOG), () -> log.open(address, config), EngineLog::close));
     }

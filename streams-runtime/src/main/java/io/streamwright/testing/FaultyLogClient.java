@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.ClientInstanceIds;
+import io.streamwright.log.client.CompressorSize;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.client.GroupMembership;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
@@ -97,8 +99,8 @@ final class FaultyLogClient implements EngineLog {
     }
 
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
-        return Optional.of(new Support(GroupCommitSupport.of(log)));
+    public GroupCommitSupport groupCommit() {
+        return new Support(log.groupCommit());
     }
 
     @Override
@@ -173,13 +175,17 @@ final class FaultyLogClient implements EngineLog {
         }
 
         @Override
-        public RecordCheck recordCheck(TopicPartition partition) {
-            return support.recordCheck(partition);
+        public CompressorSize compressorSize() {
+            return support.compressorSize();
         }
 
         @Override
-        public RecordCheck recordCheck(String transactionalId, TopicPartition partition) {
-            RecordCheck check = support.recordCheck(transactionalId, partition);
+        public Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+            Function<TopicPartition, RecordCheck> checks = support.recordChecks(transactionalId);
+            return partition -> withFaults(checks.apply(partition), transactionalId, partition);
+        }
+
+        private RecordCheck withFaults(RecordCheck check, String transactionalId, TopicPartition partition) {
             return (timestamp, key, value, headers) -> {
                 if (!faults.isEmpty()) {
                     faults.check(faults.append(transactionalId, partition, timestamp, key, value, headers));
@@ -217,6 +223,16 @@ final class FaultyLogClient implements EngineLog {
         @Override
         public Set<String> instanceIds(String groupId) {
             return support.instanceIds(groupId);
+        }
+
+        @Override
+        public Set<String> abandonedIds(String applicationId, Set<String> instances) {
+            return support.abandonedIds(applicationId, instances);
+        }
+
+        @Override
+        public Set<String> withOutcome(Set<String> transactionalIds) {
+            return support.withOutcome(transactionalIds);
         }
     }
 }

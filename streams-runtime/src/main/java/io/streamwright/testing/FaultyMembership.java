@@ -62,6 +62,11 @@ record FaultyMembership(GroupMembership membership, Faults faults) implements Gr
     }
 
     @Override
+    public Optional<Runnable> delayRebalance() {
+        return membership.delayRebalance();
+    }
+
+    @Override
     public void close() {
         faults.run(Invocation.of(LogCall.LEAVE), membership::close);
     }

@@ -289,6 +289,11 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
     }
 
     @Override
+    public boolean trySettle() {
+        return false; // the wrapped writer does not know of injected failures
+    }
+
+    @Override
     public void close() {
         faults.run(Invocation.ofWriter(LogCall.CLOSE_WRITER, transactionalId()), writer::close);
     }

@@ -228,6 +228,21 @@ final class TopicWriterFailureTest {
         }
 
         @Override
+        public CompletableFuture<?> flush() {
+            return real.flush();
+        }
+
+        @Override
+        public Map<TopicPartition, Long> unacknowledged() {
+            return real.unacknowledged();
+        }
+
+        @Override
+        public long throttleTimeMs() {
+            return real.throttleTimeMs();
+        }
+
+        @Override
         public void close() {
             real.close();
         }

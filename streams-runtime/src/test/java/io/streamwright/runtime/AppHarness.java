@@ -173,24 +173,14 @@ public final class AppHarness implements AutoCloseable {
             }
             return call.get();
         };
-        return Savepoints.of(settings(), new LogProvider() {
-            @Override
-            public boolean accepts(String address) {
-                return true;
-            }
-
-            @Override
-            public EngineLog open(String address, Map<String, ?> config) {
-                return Proxies.around(
-                        EngineLog.class,
-                        LogProviders.open(address, config),
-                        (method, arguments, call) -> switch (method) {
-                            case "topics" -> Proxies.around(LogAdmin.class, (LogAdmin) call.get(), checking);
-                            case "openWriter" ->
-                                Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
-                            default -> call.get();
-                        });
-            }
+        return Savepoints.of(settings(), (address, config) -> {
+            return Proxies.around(
+                    EngineLog.class, LogProviders.open(address, config), (method, arguments, call) -> switch (method) {
+                        case "topics" -> Proxies.around(LogAdmin.class, (LogAdmin) call.get(), checking);
+                        case "openWriter" ->
+                            Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
+                        default -> call.get();
+                    });
         });
     }
 

@@ -89,11 +89,6 @@ final class CaughtUpTest {
         private volatile boolean mayReopen;
 
         @Override
-        public boolean accepts(String address) {
-            return true;
-        }
-
-        @Override
         public EngineLog open(String address, Map<String, ?> config) {
             EngineLog log = LogProviders.installed().open(address, config);
             return GroupCommitLog.withWriters(log, true, (support, options) -> openWriter(log, support, options));

@@ -86,11 +86,6 @@ final class FormerLeaderTest {
 
     private final class Reporting implements LogProvider {
         @Override
-        public boolean accepts(String address) {
-            return true;
-        }
-
-        @Override
         public EngineLog open(String address, Map<String, ?> config) {
             return Proxies.around(
                     EngineLog.class, LogProviders.open(address, config), (method, _, call) -> switch (method) {

@@ -8,16 +8,10 @@ import io.streamwright.log.client.WriterOptions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Makes the tasks share transactions even on a {@code FaultyLog}. */
 public record GroupCommitLog(LogProvider logs) implements LogProvider {
-    @Override
-    public boolean accepts(String address) {
-        return logs.accepts(address);
-    }
-
     @Override
     public EngineLog open(String address, Map<String, ?> config) {
         return withWriters(logs.open(address, config), true, GroupCommitSupport::openSharedWriter);
@@ -36,13 +30,12 @@ public record GroupCommitLog(LogProvider logs) implements LogProvider {
             if (!ofClient.getName().equals("groupCommit")) {
                 return call(log, ofClient, clientArgs);
             }
-            GroupCommitSupport support = GroupCommitSupport.of(log);
-            return Optional.of(Reflection.newProxy(
-                    GroupCommitSupport.class, (proxy, method, args) -> switch (method.getName()) {
-                        case "sharesTransactions" -> shares;
-                        case "openSharedWriter" -> writers.apply(support, (WriterOptions) args[0]);
-                        default -> call(support, method, args);
-                    }));
+            GroupCommitSupport support = log.groupCommit();
+            return Reflection.newProxy(GroupCommitSupport.class, (proxy, method, args) -> switch (method.getName()) {
+                case "sharesTransactions" -> shares;
+                case "openSharedWriter" -> writers.apply(support, (WriterOptions) args[0]);
+                default -> call(support, method, args);
+            });
         });
     }
 

@@ -27,11 +27,6 @@ final class OwnLog implements LogProvider, AutoCloseable {
     }
 
     @Override
-    public boolean accepts(String address) {
-        return true;
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         return log.client();
     }

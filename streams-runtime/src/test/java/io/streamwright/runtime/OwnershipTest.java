@@ -275,11 +275,6 @@ final class OwnershipTest {
 
     private final class OnThisThread implements LogProvider {
         @Override
-        public boolean accepts(String address) {
-            return true;
-        }
-
-        @Override
         public EngineLog open(String address, Map<String, ?> config) {
             return embedded.client();
         }

@@ -11,11 +11,6 @@ import java.util.function.Consumer;
 /** Opens the installed logs, and passes on the group membership of the application, so that a test can request rebalances. */
 record RevealingMembership(Consumer<GroupMembership> receiver) implements LogProvider {
     @Override
-    public boolean accepts(String address) {
-        return true;
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         EngineLog log = LogProviders.open(address, config);
         return Reflection.newProxy(EngineLog.class, (proxy, method, args) -> {

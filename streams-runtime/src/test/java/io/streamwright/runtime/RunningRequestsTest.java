@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -55,10 +54,7 @@ final class RunningRequestsTest {
                         "next", passing(), Map.of("shadow.of", "app", "transaction.scope", scope))) {
             Set<Writer> used = new HashSet<>();
             shadow.wrapInstances(log -> Proxies.mapping(
-                    EngineLog.class,
-                    log,
-                    "groupCommit",
-                    (Optional<GroupCommitSupport> support) -> support.map(plain -> tracking(plain, used))));
+                    EngineLog.class, log, "groupCommit", (GroupCommitSupport plain) -> tracking(plain, used)));
             List.of("in", "out").forEach(topic -> original.createTopic(topic, 1));
             original.write(List.of(new ProducerRecord<>("in", null, 1L, "a", 1L)));
             original.deploy(passing());

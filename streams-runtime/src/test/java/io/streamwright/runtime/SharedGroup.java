@@ -12,6 +12,7 @@ import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.Peers;
 import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterOptions;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,11 +47,6 @@ final class SharedGroup implements LogProvider, AutoCloseable {
     private @Nullable GroupMembership real;
     private int generation;
     private int joined;
-
-    @Override
-    public boolean accepts(String address) {
-        return LogProviders.installed().accepts(address);
-    }
 
     @Override
     public EngineLog open(String address, Map<String, ?> config) {
@@ -239,6 +237,29 @@ final class SharedGroup implements LogProvider, AutoCloseable {
             }
         }
 
+        @Override
+        public Optional<String> instanceId() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Peers> peers() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Runnable> delayRebalance() {
+            return Optional.of(() -> {});
+        }
+
+        @Override
+        public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {}
+
+        @Override
+        public void suspend() {
+            close();
+        }
+
         /** Waits until no rebalance is calling the participant, so that its log can be closed. */
         @Override
         public void close() {
@@ -317,6 +338,21 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         @Override
         public CompletableFuture<@Nullable Void> abort() {
             return writer.abort();
+        }
+
+        @Override
+        public CompletableFuture<?> flush() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> unacknowledged() {
+            return Map.of();
+        }
+
+        @Override
+        public long throttleTimeMs() {
+            return 0;
         }
 
         @Override

@@ -341,25 +341,17 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Returns the log of a tool, with a wrapper directly around its connection. */
     public LogProvider logOfTools(UnaryOperator<EngineLog> connection) {
-        return new LogProvider() {
-            @Override
-            public boolean accepts(String address) {
-                return true;
-            }
-
-            @Override
-            public EngineLog open(String address, Map<String, ?> config) {
-                EngineLog log = Proxies.mapping(
-                        EngineLog.class,
-                        ofTools.apply(connection.apply(cluster.connect("tool"))),
-                        "openWriter",
-                        SimulatedApp.this::withBlockingCommit);
-                return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
-                    case "join" -> joinAlone(log);
-                    case "openReader" -> withBlockingPoll((LogReader) call.get());
-                    default -> call.get();
-                });
-            }
+        return (_, _) -> {
+            EngineLog log = Proxies.mapping(
+                    EngineLog.class,
+                    ofTools.apply(connection.apply(cluster.connect("tool"))),
+                    "openWriter",
+                    SimulatedApp.this::withBlockingCommit);
+            return Proxies.around(EngineLog.class, log, (method, arguments, call) -> switch (method) {
+                case "join" -> joinAlone(log);
+                case "openReader" -> withBlockingPoll((LogReader) call.get());
+                default -> call.get();
+            });
         };
     }
 

@@ -19,7 +19,6 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogAdmin;
-import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
@@ -74,17 +73,8 @@ final class WithoutTopicIdsTest {
     @BeforeEach
     void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
         directory = temporary;
-        harness = new AppHarness(directory.resolve("state"), new LogProvider() {
-            @Override
-            public boolean accepts(String address) {
-                return true;
-            }
-
-            @Override
-            public EngineLog open(String address, Map<String, ?> config) {
-                return withoutIds(LogProviders.open(address, config));
-            }
-        });
+        harness = new AppHarness(
+                directory.resolve("state"), (address, config) -> withoutIds(LogProviders.open(address, config)));
         List.of("in", "out", "dead", "names").forEach(topic -> harness.createTopic(topic, 1));
     }
 

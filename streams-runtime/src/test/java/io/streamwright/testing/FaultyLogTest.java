@@ -318,17 +318,9 @@ class FaultyLogTest {
     void anotherProvider_opensTheLogBelow() {
         // given
         List<String> opened = new ArrayList<>();
-        LogProvider below = new LogProvider() {
-            @Override
-            public boolean accepts(String address) {
-                return address.equals("mine");
-            }
-
-            @Override
-            public EngineLog open(String address, Map<String, ?> config) {
-                opened.add(address + config);
-                return LogProviders.open(setup.address, Map.of());
-            }
+        LogProvider below = (address, config) -> {
+            opened.add(address + config);
+            return LogProviders.open(setup.address, Map.of());
         };
         FaultyLog over = FaultyLog.over(below);
         Fault opening = over.at(LogCall.OPEN_LOG).fail(() -> new InvalidConfigurationException("struck"));
@@ -336,8 +328,6 @@ class FaultyLogTest {
         assertThatThrownBy(() -> over.open("mine", Map.of())).isInstanceOf(InvalidConfigurationException.class);
         EngineLog client = over.open("mine", Map.of("a", "b"));
         // then
-        assertThat(over.accepts("mine")).isTrue();
-        assertThat(over.accepts("yours")).isFalse();
         assertThat(opened).containsExactly("mine{a=b}");
         assertThat(opening.fired()).isEqualTo(1);
         assertThat(client.topics().names()).contains("words");

@@ -9,6 +9,7 @@ import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterOptions;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /** A log that records every transaction call and responds as the test has scripted. */
-public final class ScriptedLog implements PartialClient, PartialTopics, GroupMembership {
+public final class ScriptedLog implements PartialClient, PartialTopics, SoleMembership {
     final List<String> calls = new ArrayList<>();
     final Deque<KafkaException> openFailures = new ArrayDeque<>();
     final Deque<KafkaException> beginFailures = new ArrayDeque<>();
@@ -164,6 +165,21 @@ public final class ScriptedLog implements PartialClient, PartialTopics, GroupMem
         public CompletableFuture<Void> abort() {
             calls.add("abort");
             return abort;
+        }
+
+        @Override
+        public CompletableFuture<?> flush() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> unacknowledged() {
+            return Map.of();
+        }
+
+        @Override
+        public long throttleTimeMs() {
+            return 0;
         }
 
         @Override

@@ -6,7 +6,6 @@ import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.client.WriterLoad;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.ManualClock;
@@ -73,7 +72,7 @@ abstract class TransactionFixture {
         var settings = new CommitterSettings(
                 "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofSeconds(1), 1 << 20, directory, errors);
         committers = new OwnCommitters(
-                new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock, Set.of()), loops);
+                new CommitterResources(log.groupCommit(), log, log, settings, clock, Set.of()), loops);
         writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(
                 new TransactionResources(

@@ -77,8 +77,8 @@ public interface EngineLog extends LogClient {
      */
     TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId);
 
-    /** Returns the means to commit buffered tasks; empty if each task must have a writer from {@link #openWriter}. */
-    Optional<GroupCommitSupport> groupCommit();
+    /** Returns the means to commit buffered tasks. */
+    GroupCommitSupport groupCommit();
 
     /**
      * Joins a group as a new member. This starts a new generation, and offset commits from older ones are rejected.

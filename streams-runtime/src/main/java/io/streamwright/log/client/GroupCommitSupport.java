@@ -21,85 +21,58 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public interface GroupCommitSupport {
-    /** Returns the log's own support, or else one that gives each task a writer from {@link EngineLog#openWriter}. */
-    static GroupCommitSupport of(EngineLog log) {
-        return log.groupCommit().orElseGet(() -> new PlainWriters(log));
-    }
-
     /** Returns whether one transaction may carry several tasks. Otherwise each task has a transactional id of its own. */
-    default boolean sharesTransactions() {
-        return true;
-    }
+    boolean sharesTransactions();
 
     /** Opens a transactional producer, as {@link EngineLog#openWriter} does. The id must have been {@link #settle}d. */
     Writer openSharedWriter(WriterOptions options);
 
     /** Returns what such a producer needs for each partition that it writes. */
-    default CompressorSize compressorSize() {
-        return CompressorSize.NONE;
-    }
+    CompressorSize compressorSize();
 
     /**
-     * Returns a check that rejects the records that a writer would reject in this partition. It is valid for one
-     * transaction.
+     * Returns a function that a task keeps for all its transactions. For a partition, it returns a check that rejects the records that a
+     * writer would reject there, and that is valid for one transaction. It throws {@link
+     * org.apache.kafka.common.errors.UnknownTopicOrPartitionException} if the partition does not exist.
      *
-     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the partition does not exist
+     * @param transactionalId the id, or the pattern of the ids, under which the task commits
      */
-    RecordCheck recordCheck(TopicPartition partition);
-
-    /** Like {@link #recordCheck(TopicPartition)}, for a task that commits under this transactional id or pattern of ids. */
-    default RecordCheck recordCheck(String transactionalId, TopicPartition partition) {
-        return recordCheck(partition);
-    }
-
-    /** Returns {@link #recordCheck(String, TopicPartition)} as a function, which a task keeps for all its transactions. */
-    default Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
-        return partition -> recordCheck(transactionalId, partition);
-    }
+    Function<TopicPartition, RecordCheck> recordChecks(String transactionalId);
 
     /**
      * Closes the last transaction of each id in all of its partitions, as far as that is possible now: aborts it if it
-     * is open, and writes markers that the log has skipped. May block for a few seconds. The default is for logs whose
-     * partitions are always available.
+     * is open, and writes markers that the log has skipped. May block for a few seconds.
      *
      * @param like has the timeouts of the ids' writers, and the topics in which to look for their transactions
      * @param groupId the group whose offsets their transactions carry
      * @return the ids that must not be opened or begin a transaction yet, with the partitions that they wait for, as far
      *     as those are known
      */
-    default Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
-        return Map.of();
-    }
+    Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId);
 
     /**
      * Notes that another client may have used some ids since this one did. The next {@link #settle} then does not take this client's last
      * transaction for theirs. Does not block.
      */
-    default void forgetTransactions(Set<String> transactionalIds) {}
+    void forgetTransactions(Set<String> transactionalIds);
 
     /**
      * Returns those partitions from the last {@link #settle} of an id that are available. The id cannot be shown to be closed
      * there, perhaps for long, but other ids can commit there meanwhile. Does not block.
      */
-    default Set<TopicPartition> inDoubt(String transactionalId) {
-        return Set.of();
-    }
+    Set<TopicPartition> inDoubt(String transactionalId);
 
     /**
      * Returns the transactional ids of an application's committers, except those of the given instances and those that
      * are in use. May block for a few seconds.
      */
-    default Set<String> abandonedIds(String applicationId, Set<String> instances) {
-        return Set.of();
-    }
+    Set<String> abandonedIds(String applicationId, Set<String> instances);
 
     /**
      * Returns those of the ids that must be {@link #settle}d before they are fenced, because that would make the log
      * forget the outcome of their last transaction.
      */
-    default Set<String> withOutcome(Set<String> transactionalIds) {
-        return Set.of();
-    }
+    Set<String> withOutcome(Set<String> transactionalIds);
 
     /**
      * Returns a job that writes the markers that the log has skipped in some topics, or in a group's offsets. It fences no producer, and
@@ -109,9 +82,7 @@ public interface GroupCommitSupport {
      * @param transactionalIds selects the ids to repair, whose writers must {@link #settle} them before each transaction
      * @return empty if the log skips no markers
      */
-    default Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId) {
-        return Optional.empty();
-    }
+    Optional<Runnable> markerSweep(Predicate<String> transactionalIds, Set<String> topics, String groupId);
 
     /**
      * Fences the producers of these transactional ids and aborts their open transactions. Ids that the log does not
@@ -128,7 +99,7 @@ public interface GroupCommitSupport {
         void check(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
     }
 
-    /** A committer's writer. If tasks share it, it must implement {@link #flush}. */
+    /** A committer's writer. */
     interface Writer extends TransactionalWriter {
 
         /**
@@ -136,14 +107,10 @@ public interface GroupCommitSupport {
          *
          * @return false if the id must be {@linkplain GroupCommitSupport#settle settled} by the log
          */
-        default boolean trySettle() {
-            return false;
-        }
+        boolean trySettle();
 
         /** Returns false if a part of the transaction that was just aborted, or has failed to begin, could get into the next one. */
-        default boolean isReusable() {
-            return true;
-        }
+        boolean isReusable();
 
         /**
          * Flushes, and then commits if {@code mayCommit} agrees. If it does not, the future fails and the transaction stays open.

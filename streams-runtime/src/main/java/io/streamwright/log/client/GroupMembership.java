@@ -22,27 +22,19 @@ public interface GroupMembership extends AutoCloseable {
      * Returns the generation since which this member has taken part in every rebalance. While it stays the same, no
      * other member has been given this member's work. It changes before {@link #generation} does.
      */
-    default int memberSince() {
-        return 0; // a sole member is fenced for good by a later one
-    }
+    int memberSince();
 
     /** Returns the identity that a static member keeps across restarts (KIP-345); empty for a dynamic member. */
-    default Optional<String> instanceId() {
-        return Optional.empty();
-    }
+    Optional<String> instanceId();
 
     /** Returns the means to watch the other members; empty for a dynamic member, and if the log allows only one. */
-    default Optional<Peers> peers() {
-        return Optional.empty();
-    }
+    Optional<Peers> peers();
 
     /**
      * Requests a rebalance of the group. It runs asynchronously on Kafka, and within this call on the embedded log,
      * whose groups have one member. Has no effect after the member has left.
      */
-    default void requestRound() {
-        // a member that shares no work has nothing to rebalance
-    }
+    void requestRound();
 
     /**
      * Keeps this member from joining a rebalance for a short time, so that the generation stays the same until offsets have
@@ -51,9 +43,7 @@ public interface GroupMembership extends AutoCloseable {
      * @return the action that ends the delay, which may be run repeatedly; empty if the member has joined a rebalance,
      *     so that the generation can change at any moment
      */
-    default Optional<Runnable> delayRebalance() {
-        return Optional.of(() -> {});
-    }
+    Optional<Runnable> delayRebalance();
 
     /**
      * Confirms that this member is still in the group. Call it before initializing a producer for a task's
@@ -63,9 +53,7 @@ public interface GroupMembership extends AutoCloseable {
      * @param usedGeneration the generation in which the caller last used the transactional id
      * @throws org.apache.kafka.common.errors.TimeoutException if the group has not confirmed the member; retry
      */
-    default void confirm(int usedGeneration) {
-        // a sole member has no other owner to fence: a later member would have fenced this one
-    }
+    void confirm(int usedGeneration);
 
     /**
      * Confirms that stable offsets, which were read for partitions of this member, are the group's latest. Nothing may be
@@ -74,17 +62,13 @@ public interface GroupMembership extends AutoCloseable {
      * @param read has no entry for a partition without an offset
      * @throws org.apache.kafka.common.errors.RetriableException if they may be older; read them again
      */
-    default void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
-        // a log with one coordinator has no older offsets
-    }
+    void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read);
 
     /**
      * Closes the membership without leaving the group, so that a member with the same static identity can resume it
      * within the session timeout. On a log without static membership, this leaves the group.
      */
-    default void suspend() {
-        close();
-    }
+    void suspend();
 
     /** Leaves the group. Has no effect if the member has already left or was fenced. */
     @Override

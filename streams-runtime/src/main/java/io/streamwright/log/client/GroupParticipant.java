@@ -35,9 +35,7 @@ public interface GroupParticipant {
      * @param members the argument of {@code lead}
      * @param assignments the result of {@code lead}
      */
-    default Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
-        return Map.of();
-    }
+    Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments);
 
     /**
      * Called when a rebalance that includes this member has completed.
@@ -48,17 +46,13 @@ public interface GroupParticipant {
     void assigned(int generation, byte[] part);
 
     /** Returns whether this member needs another rebalance. Polled about once a second. */
-    default boolean wantsRound() {
-        return false;
-    }
+    boolean wantsRound();
 
     /**
      * Returns whether this member cannot do its share of the work at present. If the group has another member, this one
      * then {@linkplain #lost loses} its work and leaves, until it can work again. Polled about once a second.
      */
-    default boolean isUnableToWork() {
-        return false;
-    }
+    boolean isUnableToWork();
 
     /**
      * Called when this member was expelled: its work may have been reassigned, and its commits are rejected. The

@@ -10,26 +10,11 @@ import org.apache.kafka.common.config.ConfigException;
 
 /** Opens a client of a Kafka cluster or an embedded log, depending on the {@code bootstrap.servers} address. */
 public final class LogProviders {
-    private static final LogProvider INSTALLED = new LogProvider() {
-        @Override
-        public boolean accepts(String address) {
-            return providerOf(address.trim()).isPresent();
-        }
-
-        @Override
-        public EngineLog open(String address, Map<String, ?> config) {
-            return LogProviders.open(address, config);
-        }
-    };
-
     private LogProviders() {}
 
-    /**
-     * Returns a provider that opens any supported address, whether Kafka or embedded, by delegating to the matching
-     * provider on the class path.
-     */
+    /** Returns a provider that opens any supported address, whether Kafka or embedded. */
     public static LogProvider installed() {
-        return INSTALLED;
+        return LogProviders::open;
     }
 
     /**
@@ -60,10 +45,10 @@ public final class LogProviders {
                 .isPresent();
     }
 
-    private static Optional<LogProvider> providerOf(String address) {
-        List<LogProvider> providers = ClassLoading.providers(
-                LogProvider.class,
-                ServiceLoader.load(LogProvider.class, LogProviders.class.getClassLoader()),
+    private static Optional<LogKind> providerOf(String address) {
+        List<LogKind> providers = ClassLoading.providers(
+                LogKind.class,
+                ServiceLoader.load(LogKind.class, LogProviders.class.getClassLoader()),
                 "io.streamwright.log.embedded.EmbeddedLogProvider",
                 "io.streamwright.log.kafka.KafkaLogProvider");
         return providers.stream().filter(provider -> provider.accepts(address)).findFirst();

@@ -46,9 +46,7 @@ public interface Peers {
         List<Message> poll(Duration maxWait);
 
         /** Returns the longest time for which a quota has lately delayed the messages. */
-        default long throttleTimeMs() {
-            return 0;
-        }
+        long throttleTimeMs();
 
         /** Waits briefly for the messages that were sent. */
         @Override

@@ -1,6 +1,10 @@
 package io.streamwright.log.client;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Runs the rebalances of a single-member group synchronously, with that member as leader.
@@ -57,6 +61,26 @@ final class SingleMemberRebalances implements GroupMembership {
     @Override
     public void suspend() {
         member.suspend();
+    }
+
+    @Override
+    public Optional<String> instanceId() {
+        return member.instanceId();
+    }
+
+    @Override
+    public Optional<Peers> peers() {
+        return member.peers();
+    }
+
+    @Override
+    public Optional<Runnable> delayRebalance() {
+        return member.delayRebalance();
+    }
+
+    @Override
+    public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
+        member.confirmOffsets(partitions, read);
     }
 
     @Override

@@ -61,22 +61,16 @@ public interface TransactionalWriter extends AutoCloseable {
 
     /**
      * Sends the records and offsets of the open transaction. Once the future has completed, the offsets are {@linkplain
-     * LogAdmin#committedOffsets unstable} until the transaction ends. It fails if the transaction cannot commit. The
-     * default leaves everything to the commit, which is enough for a writer that serves one task.
+     * LogAdmin#committedOffsets unstable} until the transaction ends. It fails if the transaction cannot commit. A
+     * writer that no tasks can share may leave everything to the commit.
      */
-    default CompletableFuture<?> flush() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<?> flush();
 
     /** Returns the number of records that await an acknowledgement, for each partition that has any. */
-    default Map<TopicPartition, Long> unacknowledged() {
-        return Map.of();
-    }
+    Map<TopicPartition, Long> unacknowledged();
 
     /** Returns the longest time for which a broker has lately delayed this writer because of a quota; 0 if none has. */
-    default long throttleTimeMs() {
-        return 0;
-    }
+    long throttleTimeMs();
 
     /**
      * Commits the open transaction. The future completes when the commit is durable and, depending on {@link

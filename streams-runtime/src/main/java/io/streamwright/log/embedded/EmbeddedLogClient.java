@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.client.BrokerlessClient;
+import io.streamwright.log.client.BrokerlessCommits;
 import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogAdmin;
@@ -8,6 +9,7 @@ import io.streamwright.log.client.LogGauge;
 import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
@@ -60,8 +63,8 @@ final class EmbeddedLogClient implements BrokerlessClient {
     }
 
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
-        return Optional.of(new EmbeddedGroupCommit(this, log.topics()));
+    public GroupCommitSupport groupCommit() {
+        return new EmbeddedGroupCommit(this, log.topics());
     }
 
     @Override
@@ -101,7 +104,7 @@ final class EmbeddedLogClient implements BrokerlessClient {
 
     /** A group membership on the embedded log. */
     private record EmbeddedMembership(EmbeddedLog log, String groupId, String memberId, int generation)
-            implements GroupMembership {
+            implements SoleMembership {
 
         @Override
         public void close() {
@@ -112,14 +115,23 @@ final class EmbeddedLogClient implements BrokerlessClient {
     }
 
     /** Serves committers on the embedded log. Thread-safe. */
-    private record EmbeddedGroupCommit(EmbeddedLogClient client, PublishedTopics topics) implements GroupCommitSupport {
+    private record EmbeddedGroupCommit(EmbeddedLogClient client, PublishedTopics topics) implements BrokerlessCommits {
+        @Override
+        public boolean sharesTransactions() {
+            return true;
+        }
+
         @Override
         public Writer openSharedWriter(WriterOptions options) {
             return client.openWriter(options);
         }
 
         @Override
-        public RecordCheck recordCheck(TopicPartition partition) {
+        public Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+            return this::recordCheck;
+        }
+
+        private RecordCheck recordCheck(TopicPartition partition) {
             var _ = topics.view(partition); // throws if it does not exist
             RecordLimit limit =
                     RecordLimit.of(topics.existing(partition.topic()).spec());

@@ -2,7 +2,7 @@ package io.streamwright.log.embedded;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.client.EngineLog;
-import io.streamwright.log.client.LogProvider;
+import io.streamwright.log.client.LogKind;
 import io.streamwright.log.embedded.shared.SharedDirectory;
 import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * keeps it open in this process. Other clients also work while another process has it open, by sending that process
  * their requests.
  */
-public final class EmbeddedLogProvider implements LogProvider {
+public final class EmbeddedLogProvider implements LogKind {
     private static final String DIRECTORY_PREFIX = "embedded:";
     private static final String MEMORY_PREFIX = "memory:";
 

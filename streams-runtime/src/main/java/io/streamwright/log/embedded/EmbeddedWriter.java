@@ -233,6 +233,26 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     }
 
     @Override
+    public Map<TopicPartition, Long> unacknowledged() {
+        return Map.of();
+    }
+
+    @Override
+    public long throttleTimeMs() {
+        return 0;
+    }
+
+    @Override
+    public boolean trySettle() {
+        return false;
+    }
+
+    @Override
+    public boolean isReusable() {
+        return true;
+    }
+
+    @Override
     public void close() {
         order.close();
         buffers.clear();

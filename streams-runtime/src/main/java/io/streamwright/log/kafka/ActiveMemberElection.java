@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 
 /**
@@ -70,6 +72,21 @@ final class ActiveMemberElection implements GroupParticipant {
                     + " allows one active member and already has one: close it first, or use another application id");
         }
         lastGeneration = generation;
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> owners(Map<String, byte[]> members, Map<String, byte[]> assignments) {
+        return Map.of();
+    }
+
+    @Override
+    public boolean wantsRound() {
+        return false;
+    }
+
+    @Override
+    public boolean isUnableToWork() {
+        return false;
     }
 
     @Override

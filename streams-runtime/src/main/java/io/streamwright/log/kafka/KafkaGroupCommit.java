@@ -64,8 +64,8 @@ record KafkaGroupCommit(
     }
 
     @Override
-    public RecordCheck recordCheck(TopicPartition partition) {
-        return checks.of(partition);
+    public boolean sharesTransactions() {
+        return true;
     }
 
     @Override

@@ -231,8 +231,8 @@ final class KafkaLogClient implements EngineLog {
     }
 
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
-        return Optional.of(new KafkaGroupCommit(
+    public GroupCommitSupport groupCommit() {
+        return new KafkaGroupCommit(
                 admin,
                 requests,
                 AclFailures.of(settings.admin()),
@@ -240,7 +240,7 @@ final class KafkaLogClient implements EngineLog {
                 transactionLog,
                 ends,
                 CompressorSize.of(KafkaLogSettings.compression(settings.configuredProducer())),
-                this::openSharedWriter));
+                this::openSharedWriter);
     }
 
     private KafkaWriter openSharedWriter(WriterOptions options, RecordChecks checks) {

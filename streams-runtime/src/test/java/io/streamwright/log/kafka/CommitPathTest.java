@@ -79,7 +79,7 @@ final class CommitPathTest {
         write(other.openWriter(options)).commit().join();
         TransactionalWriter foreign = write(other.openWriter(options(name + "-foreign")));
         try (EngineLog log = open(LimitedService.without("describeProducers"))) {
-            GroupCommitSupport support = GroupCommitSupport.of(log);
+            GroupCommitSupport support = log.groupCommit();
 
             assertThat(support.settle(Set.of(name), options, name)).containsOnlyKeys(name);
             assertThat(support.inDoubt(name)).contains(output);
@@ -95,7 +95,7 @@ final class CommitPathTest {
     @ValueSource(strings = {"describeProducers", "describeTransactions"})
     void serviceAnswersWithAnUnknownError_idsAreSettledAndFenced(String request) {
         try (EngineLog log = open(LimitedService.failing(UnknownServerException::new, Set.of(request)))) {
-            GroupCommitSupport support = GroupCommitSupport.of(log);
+            GroupCommitSupport support = log.groupCommit();
             Writer writer = support.openSharedWriter(options);
             write(writer).abort().join();
 
@@ -113,7 +113,7 @@ final class CommitPathTest {
         TransactionalWriter foreign = write(other.openWriter(options(name + "-foreign")));
         Set<String> failing = Sets.newConcurrentHashSet(Set.of("describeProducers"));
         try (EngineLog log = open(LimitedService.failing(UnknownServerException::new, failing))) {
-            GroupCommitSupport support = GroupCommitSupport.of(log);
+            GroupCommitSupport support = log.groupCommit();
             assertThat(support.settle(Set.of(name), options, name)).containsOnlyKeys(name);
 
             failing.add(request);
@@ -163,7 +163,7 @@ final class CommitPathTest {
         };
         try (EngineLog log = open(clients)) {
             GroupMembership member = log.join(name);
-            Writer writer = GroupCommitSupport.of(log).openSharedWriter(options);
+            Writer writer = log.groupCommit().openSharedWriter(options);
             write(writer).addOffsets(Map.of(late, new OffsetAndMetadata(3)), member);
             rejectABatchOnceOffsetsArePending(producer.get());
             assertThatThrownBy(() -> writer.flush().join()).hasStackTraceContaining("RecordTooLargeException");
@@ -208,7 +208,7 @@ final class CommitPathTest {
             }
         };
         try (EngineLog log = open(clients)) {
-            GroupCommitSupport support = GroupCommitSupport.of(log);
+            GroupCommitSupport support = log.groupCommit();
             assertThatThrownBy(() -> support.openSharedWriter(options)).isInstanceOf(TimeoutException.class);
 
             assertThat(write(support.openSharedWriter(options)).commit().join().nextOffsets())

@@ -8,10 +8,10 @@ import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.PartialParticipant;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
-import io.streamwright.log.client.GroupParticipant;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.TransactionalWriter;
@@ -285,7 +285,7 @@ final class KafkaFailureTest {
     }
 
     /** A participant whose state cannot be opened on this machine. */
-    private static final class Speechless implements GroupParticipant {
+    private static final class Speechless implements PartialParticipant {
         @Override
         public byte[] introduce() {
             throw new UnsatisfiedLinkError("no library");

@@ -58,7 +58,7 @@ final class KafkaWriterTest {
         partition = new TopicPartition(name, 0);
         member = log.join(name);
         Duration timeout = Duration.ofMinutes(1);
-        writer = GroupCommitSupport.of(log).openSharedWriter(new WriterOptions(name, timeout, timeout));
+        writer = log.groupCommit().openSharedWriter(new WriterOptions(name, timeout, timeout));
     }
 
     @AfterEach
@@ -134,7 +134,7 @@ final class KafkaWriterTest {
     void beginThrowsAfterItsEffect_producerIsNotReused() {
         try (EngineLog failing = failingAfter("beginTransaction", new KafkaException("unexpected"))) {
             Duration timeout = Duration.ofMinutes(1);
-            writer = GroupCommitSupport.of(failing).openSharedWriter(new WriterOptions("begun", timeout, timeout));
+            writer = failing.groupCommit().openSharedWriter(new WriterOptions("begun", timeout, timeout));
             assertThatThrownBy(() -> commitIf(member, 7, () -> true)).hasMessage("unexpected");
 
             writer.abort().join();

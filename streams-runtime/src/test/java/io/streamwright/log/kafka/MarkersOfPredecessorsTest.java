@@ -15,8 +15,8 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.client.EngineLog;
-import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogProviders;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterOptions;
 import io.streamwright.loop.Clock;
@@ -136,7 +136,7 @@ final class MarkersOfPredecessorsTest {
                 .toList();
     }
 
-    private record NoMember(String groupId, String memberId, int generation) implements GroupMembership {
+    private record NoMember(String groupId, String memberId, int generation) implements SoleMembership {
         @Override
         public void close() {}
     }

@@ -4,6 +4,7 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.MemberOptions;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class MemberProcess {
         return new Place(group, place[0], Integer.parseInt(place[1]));
     }
 
-    private record Place(String groupId, String memberId, int generation) implements GroupMembership {
+    private record Place(String groupId, String memberId, int generation) implements SoleMembership {
         @Override
         public void close() {
             throw new IllegalStateException("it was killed");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.client.GroupParticipant;
+import io.streamwright.log.PartialParticipant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ final class MemberRebalancesTest {
         assertThat(rebalances.isRebalanceWanted()).isTrue();
     }
 
-    private final class Noting implements GroupParticipant {
+    private final class Noting implements PartialParticipant {
         @Override
         public byte[] introduce() {
             return new byte[0];

@@ -162,7 +162,7 @@ final class MissingMarkersTest {
             abandoned.close();
 
             Map<String, Set<TopicPartition>> waiting = Maps.toMap(ids, id -> Set.of(new TopicPartition(id, 0)));
-            assertThat(GroupCommitSupport.of(log).settle(ids, both, "group")).isEqualTo(waiting);
+            assertThat(log.groupCommit().settle(ids, both, "group")).isEqualTo(waiting);
             assertThatThrownBy(() -> successor.openWriter(new WriterOptions(
                             "markers-committing",
                             LONG,
@@ -175,7 +175,7 @@ final class MissingMarkersTest {
             assertThat(describe(abandoned).state())
                     .as("the abort has not erased its outcome")
                     .isEqualTo(TransactionState.COMPLETE_ABORT);
-            assertThat(GroupCommitSupport.of(successor).withOutcome(Sets.union(ids, Set.of("markers-unknown"))))
+            assertThat(successor.groupCommit().withOutcome(Sets.union(ids, Set.of("markers-unknown"))))
                     .isEqualTo(ids);
 
             peer.start();
@@ -240,7 +240,7 @@ final class MissingMarkersTest {
             peer.start();
             await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
             send(running, topic, "running");
-            Runnable sweep = GroupCommitSupport.of(log)
+            Runnable sweep = log.groupCommit()
                     .markerSweep(id -> id.startsWith("swept-"), Set.of(topic), "group")
                     .orElseThrow();
 
@@ -290,7 +290,7 @@ final class MissingMarkersTest {
             peer.start();
             await().atMost(LONG).ignoreExceptions().until(stableOffset, offset -> offset == 0);
 
-            GroupCommitSupport support = GroupCommitSupport.of(log);
+            GroupCommitSupport support = log.groupCommit();
             await().atMost(LONG).until(() -> {
                 support.settle(ids, options(topic, LONG), "group");
                 return ids.stream().allMatch(id -> support.inDoubt(id).contains(partition));
@@ -396,8 +396,7 @@ final class MissingMarkersTest {
             assertThat(successor.settle(Set.of(id), options, Optional.empty())).containsOnlyKeys(id);
 
             stale.set(ongoing);
-            assertThat(GroupCommitSupport.of(own).settle(Set.of(id), options, "group"))
-                    .containsOnlyKeys(id);
+            assertThat(own.groupCommit().settle(Set.of(id), options, "group")).containsOnlyKeys(id);
             assertThat(successor.settle(Set.of(id), options, Optional.empty())).containsOnlyKeys(id);
 
             assertThat(describe(writer).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
@@ -440,7 +439,7 @@ final class MissingMarkersTest {
                 peer.stop();
                 committed.commit().join();
                 abandoned.close();
-                GroupCommitSupport support = GroupCommitSupport.of(client);
+                GroupCommitSupport support = client.groupCommit();
                 WriterOptions like = options("committing", Duration.ofSeconds(15));
                 assertThat(support.settle(ids, like, "group")).containsOnlyKeys(ids);
                 peer.start();
@@ -515,7 +514,7 @@ final class MissingMarkersTest {
             commitWithOffsets(writer, member); // its start has looked up the partition of the offsets
             calls.clear();
 
-            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-cheap"), options, "markers-cheap"))
+            assertThat(noting.groupCommit().settle(Set.of("markers-cheap"), options, "markers-cheap"))
                     .isEmpty();
 
             assertThat(calls).containsExactly("listOffsets", "listOffsets");
@@ -525,7 +524,7 @@ final class MissingMarkersTest {
     @Test
     void writerOfACommit_settlesItsId_butNotAfterAnAbort() {
         try (EngineLog noting = openNoting()) {
-            var writer = GroupCommitSupport.of(noting).openSharedWriter(createTopic("markers-own", LONG));
+            var writer = noting.groupCommit().openSharedWriter(createTopic("markers-own", LONG));
             begin(writer, "committed");
             writer.commit().join();
             calls.clear();
@@ -556,7 +555,7 @@ final class MissingMarkersTest {
             writer.commit().join();
             calls.clear();
 
-            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-offsetless"), options, "group"))
+            assertThat(noting.groupCommit().settle(Set.of("markers-offsetless"), options, "group"))
                     .isEmpty();
 
             assertThat(calls).contains("describeTransactions", "describeProducers");
@@ -576,7 +575,7 @@ final class MissingMarkersTest {
             commitWithOffsets(noting.openWriter(options), member);
             calls.clear();
 
-            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-held"), options, "markers-held"))
+            assertThat(noting.groupCommit().settle(Set.of("markers-held"), options, "markers-held"))
                     .isEmpty();
 
             assertThat(calls).contains("describeTransactions", "describeProducers");
@@ -664,7 +663,7 @@ final class MissingMarkersTest {
             begin(successor, "second");
             successor.flush().join();
 
-            assertThat(GroupCommitSupport.of(log).settle(Set.of(options.transactionalId()), options, "group"))
+            assertThat(log.groupCommit().settle(Set.of(options.transactionalId()), options, "group"))
                     .isEmpty();
 
             successor.commit().join();
@@ -742,7 +741,7 @@ final class MissingMarkersTest {
         begin(dead, "open");
         dead.flush().join();
 
-        assertThat(GroupCommitSupport.of(log).abandonedIds("gone", Set.of("present", "pod-1")))
+        assertThat(log.groupCommit().abandonedIds("gone", Set.of("present", "pod-1")))
                 .containsExactlyInAnyOrder("gone-idle-committer-1", "gone-dead-committer-5");
         dead.abort().join();
     }

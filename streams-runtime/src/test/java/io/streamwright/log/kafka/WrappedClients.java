@@ -10,11 +10,6 @@ import java.util.function.UnaryOperator;
 /** Opens Kafka with wrapped clients. Unlike with a supplier in the settings, the log polls as it does by default. */
 public record WrappedClients(UnaryOperator<KafkaClientSupplier> wrapper) implements LogProvider {
     @Override
-    public boolean accepts(String address) {
-        return new KafkaLogProvider().accepts(address);
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         return new KafkaLogClient(
                 new KafkaLogSettings(address, config), wrapper.apply(new BuiltInClients()), Clock.system());

@@ -2,6 +2,7 @@ package io.streamwright.log.simulated;
 
 import io.streamwright.log.PartialClient;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.client.CompressorSize;
 import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.GroupParticipant;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -184,8 +186,8 @@ public final class SimulatedClient implements PartialClient, GroupCommitSupport 
     }
 
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
-        return Optional.of(this);
+    public GroupCommitSupport groupCommit() {
+        return this;
     }
 
     @Override
@@ -240,7 +242,21 @@ public final class SimulatedClient implements PartialClient, GroupCommitSupport 
     }
 
     @Override
-    public RecordCheck recordCheck(TopicPartition partition) {
+    public boolean sharesTransactions() {
+        return true;
+    }
+
+    @Override
+    public CompressorSize compressorSize() {
+        return CompressorSize.NONE;
+    }
+
+    @Override
+    public Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+        return this::recordCheck;
+    }
+
+    private RecordCheck recordCheck(TopicPartition partition) {
         cluster.partition(partition);
         return (timestamp, key, value, headers) -> {};
     }

@@ -6,6 +6,9 @@ import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.client.Peers;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** A client's view of its membership. It learns of rebalances and of its expulsion from heartbeats. */
 final class SimulatedMember implements GroupMembership {
@@ -167,6 +170,16 @@ final class SimulatedMember implements GroupMembership {
         if (!group().contains(memberId)) {
             throw new MemberExpelledException(groupId, memberId);
         }
+    }
+
+    @Override
+    public void confirmOffsets(Set<TopicPartition> partitions, Map<TopicPartition, OffsetAndMetadata> read) {
+        // the model has no former coordinators
+    }
+
+    @Override
+    public void suspend() {
+        close();
     }
 
     @Override

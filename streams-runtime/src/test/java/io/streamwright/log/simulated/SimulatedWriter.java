@@ -257,6 +257,16 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
     }
 
     @Override
+    public long throttleTimeMs() {
+        return 0;
+    }
+
+    @Override
+    public boolean trySettle() {
+        return false;
+    }
+
+    @Override
     public void close() {
         order.close();
     }

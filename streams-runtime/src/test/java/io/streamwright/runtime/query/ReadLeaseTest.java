@@ -2,7 +2,7 @@ package io.streamwright.runtime.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.query.KeyRead;
@@ -85,7 +85,7 @@ final class ReadLeaseTest {
         assertThat(requests).hasValue(3);
     }
 
-    private final class Member implements GroupMembership {
+    private final class Member implements SoleMembership {
         private final TaskView task = new TaskView(new TaskId(0, 0));
         private final ReadLease lease = new ReadLease(this, Runnable::run, clock);
         private String id = "first";

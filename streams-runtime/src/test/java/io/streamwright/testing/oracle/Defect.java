@@ -33,7 +33,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,7 +101,7 @@ enum Defect {
                 withSupport(
                         log, support -> Proxies.mapping(GroupCommitSupport.class, support, "inDoubt", any -> Set.of()));
             case PURGE_BEFORE_PROOFS -> {
-                ((SimulatedClient) GroupCommitSupport.of(log)).useOneAdminConnection();
+                ((SimulatedClient) log.groupCommit()).useOneAdminConnection();
                 yield log;
             }
             case PRODUCER_REUSED_WITH_ABORTED_OFFSETS ->
@@ -247,7 +246,7 @@ enum Defect {
 
     static EngineLog withSupport(EngineLog log, UnaryOperator<GroupCommitSupport> change) {
         return Proxies.mapping(
-                EngineLog.class, log, "groupCommit", (Optional<GroupCommitSupport> support) -> support.map(change));
+                EngineLog.class, log, "groupCommit", (GroupCommitSupport support) -> change.apply(support));
     }
 
     private static EngineLog withWriters(EngineLog log, UnaryOperator<Writer> change) {

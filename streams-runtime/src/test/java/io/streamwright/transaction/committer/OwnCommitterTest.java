@@ -16,7 +16,6 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.task.Task;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +38,7 @@ final class OwnCommitterTest {
             SimulatedInstance zombie = app.instances().get(0);
             var client = new AtomicReference<SimulatedClient>();
             zombie.wrapClients(log -> {
-                client.set((SimulatedClient) GroupCommitSupport.of(log));
+                client.set((SimulatedClient) log.groupCommit());
                 return log;
             });
             app.start();
@@ -69,10 +68,7 @@ final class OwnCommitterTest {
             app.createTopic("out", 1);
             SimulatedInstance instance = app.instances().get(0);
             instance.wrapClients(log -> Proxies.mapping(
-                    EngineLog.class,
-                    log,
-                    "groupCommit",
-                    (Optional<GroupCommitSupport> support) -> support.map(real -> denyingSpares(real, denials))));
+                    EngineLog.class, log, "groupCommit", (GroupCommitSupport real) -> denyingSpares(real, denials)));
             app.start();
 
             app.runUntil("the task runs", () -> instance.tasks().stream().anyMatch(Task::isRunning));

@@ -2,10 +2,10 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorResponse;
+import io.streamwright.log.PartialParticipant;
 import io.streamwright.log.client.CompressorSize;
 import io.streamwright.log.client.GroupCommitSupport;
 import io.streamwright.log.client.GroupMembership;
-import io.streamwright.log.client.GroupParticipant;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.WriterLoad;
@@ -77,7 +77,7 @@ final class SteppedCommitters {
         }
     }
 
-    private static final class WithoutTasks implements GroupParticipant {
+    private static final class WithoutTasks implements PartialParticipant {
         @Override
         public byte[] introduce() {
             return new byte[0];

@@ -51,11 +51,6 @@ public final class FaultyCoordinator implements LogProvider, AutoCloseable {
     }
 
     @Override
-    public boolean accepts(String address) {
-        return address.equals(ADDRESS);
-    }
-
-    @Override
     public EngineLog open(String address, Map<String, ?> config) {
         return log.client();
     }

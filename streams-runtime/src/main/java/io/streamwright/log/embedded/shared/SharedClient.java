@@ -90,7 +90,7 @@ final class SharedClient implements BrokerlessClient {
 
     /** Keeps the log open in this process too: committers serve a member of a group. */
     @Override
-    public Optional<GroupCommitSupport> groupCommit() {
+    public GroupCommitSupport groupCommit() {
         return pinned().groupCommit();
     }
 

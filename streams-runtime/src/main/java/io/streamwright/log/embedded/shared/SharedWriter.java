@@ -114,6 +114,21 @@ final class SharedWriter implements TransactionalWriter {
     }
 
     @Override
+    public CompletableFuture<?> flush() {
+        return CompletableFuture.completedFuture(null); // no tasks share this writer
+    }
+
+    @Override
+    public Map<TopicPartition, Long> unacknowledged() {
+        return Map.of();
+    }
+
+    @Override
+    public long throttleTimeMs() {
+        return 0;
+    }
+
+    @Override
     public void close() {
         delegate.close();
         leaveGate();

@@ -8,6 +8,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.GroupMembership;
+import io.streamwright.log.client.SoleMembership;
 import io.streamwright.log.client.TransactionListing;
 import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
@@ -115,7 +116,7 @@ final class LogCodecs {
 
     private LogCodecs() {}
 
-    private record RemoteMember(String groupId, String memberId, int generation) implements GroupMembership {
+    private record RemoteMember(String groupId, String memberId, int generation) implements SoleMembership {
         @Override
         public void close() {
             // The client holds the membership; this only identifies it.

@@ -51,19 +51,13 @@ public interface LogStorage extends AutoCloseable {
      * @param urgentOnly whether to leave small amounts for a later call
      * @return whether space was reclaimed
      */
-    default boolean maintain(boolean urgentOnly) {
-        return false;
-    }
+    boolean maintain(boolean urgentOnly);
 
     /** Returns the id of a log in a directory, which a backup keeps and a repair does not. Any thread may call it. */
-    default Optional<String> logId() {
-        return Optional.empty();
-    }
+    Optional<String> logId();
 
     /** Copies a consistent snapshot of all data into a missing or empty directory. Any thread may call it. */
-    default void backup(Path target) {
-        throw new UnsupportedOperationException(location() + " is not in a directory and cannot be backed up");
-    }
+    void backup(Path target);
 
     /** Closes storage. Idempotent. */
     @Override

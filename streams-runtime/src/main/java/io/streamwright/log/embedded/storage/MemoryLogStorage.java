@@ -1,7 +1,9 @@
 package io.streamwright.log.embedded.storage;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -86,6 +88,21 @@ public final class MemoryLogStorage implements LogStorage {
             entry = batchesOf(partition).higherEntry(offset);
         }
         return entry == null ? null : entry.getValue();
+    }
+
+    @Override
+    public boolean maintain(boolean urgentOnly) {
+        return false;
+    }
+
+    @Override
+    public Optional<String> logId() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void backup(Path target) {
+        throw new UnsupportedOperationException(location() + " is not in a directory and cannot be backed up");
     }
 
     @Override

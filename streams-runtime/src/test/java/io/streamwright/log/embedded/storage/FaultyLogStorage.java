@@ -1,8 +1,10 @@
 package io.streamwright.log.embedded.storage;
 
 import io.streamwright.log.embedded.batch.RecordBatch;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -127,6 +129,21 @@ public final class FaultyLogStorage implements LogStorage {
     @Override
     public void readBatches(PartitionKey partition, long fromOffset, Predicate<RecordBatch> consumer) {
         stored.readBatches(partition, fromOffset, consumer);
+    }
+
+    @Override
+    public boolean maintain(boolean urgentOnly) {
+        return stored.maintain(urgentOnly);
+    }
+
+    @Override
+    public Optional<String> logId() {
+        return stored.logId();
+    }
+
+    @Override
+    public void backup(Path target) {
+        stored.backup(target);
     }
 
     @Override

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves committers on a log that has no {@link GroupCommitSupport}, such as an application's wrapper of a client.
+ * Serves committers on a test's log, by giving each task a writer from {@link EngineLog#openWriter}.
  *
  * <p>Only its writers can tell which records it rejects. So a transaction with such records is aborted, and the check
  * rejects each of them when its task produces it again.
  *
  * <p>Thread-safe.
  */
-final class PlainWriters implements GroupCommitSupport {
+public final class PlainWriters implements BrokerlessCommits {
     private static final int MAX_REJECTIONS = 20_000;
 
     private final EngineLog log;
@@ -32,7 +33,7 @@ final class PlainWriters implements GroupCommitSupport {
             .expireAfterWrite(Duration.ofMinutes(1))
             .build();
 
-    PlainWriters(EngineLog log) {
+    public PlainWriters(EngineLog log) {
         this.log = log;
     }
 
@@ -47,7 +48,11 @@ final class PlainWriters implements GroupCommitSupport {
     }
 
     @Override
-    public RecordCheck recordCheck(TopicPartition partition) {
+    public Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+        return this::recordCheck;
+    }
+
+    private RecordCheck recordCheck(TopicPartition partition) {
         return (_, key, value, _) -> {
             RuntimeException rejection =
                     rejections.size() == 0 ? null : rejections.getIfPresent(fingerprint(partition, key, value));
@@ -153,6 +158,16 @@ final class PlainWriters implements GroupCommitSupport {
         @Override
         public CompletableFuture<@Nullable Void> abort() {
             return writer.abort();
+        }
+
+        @Override
+        public boolean trySettle() {
+            return false;
+        }
+
+        @Override
+        public boolean isReusable() {
+            return true;
         }
 
         @Override
