@@ -1,6 +1,5 @@
 package io.streamwright.loop;
 
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The first thread to check becomes the owner, until it releases ownership.
  */
 public final class Owner {
-    private static final ThreadLocal<Boolean> WAIVED = ThreadLocal.withInitial(() -> false);
-    private static final ThreadLocal<@Nullable Thread> REPRESENTED = new ThreadLocal<>();
+    private static final ScopedValue<Boolean> WAIVED = ScopedValue.newInstance();
+    private static final ScopedValue<Thread> REPRESENTED = ScopedValue.newInstance();
 
     private final String what;
     private final boolean isChecked;
@@ -44,28 +43,17 @@ public final class Owner {
 
     /** Runs a call. If {@code waives} is set, the objects that it creates accept every thread, as with {@link #ofWhoeverHolds}. */
     public static <T> T waiving(boolean waives, Supplier<T> call) {
-        boolean before = WAIVED.get();
-        WAIVED.set(waives);
-        try {
-            return call.get();
-        } finally {
-            WAIVED.set(before);
-        }
+        return ScopedValue.where(WAIVED, waives).call(call::get);
     }
 
     /** Runs a call that counts as made by another thread. The caller must keep that thread away from the objects that it uses. */
     public static <T> T onBehalfOf(Thread represented, Supplier<T> call) {
-        REPRESENTED.set(represented);
-        try {
-            return call.get();
-        } finally {
-            REPRESENTED.remove();
-        }
+        return ScopedValue.where(REPRESENTED, represented).call(call::get);
     }
 
     /** Returns the calling thread, or the one {@link #onBehalfOf on whose behalf} it works. */
     public static Thread caller() {
-        return Objects.requireNonNullElse(REPRESENTED.get(), Thread.currentThread());
+        return REPRESENTED.orElse(Thread.currentThread());
     }
 
     /** Returns whether a thread is the {@link #caller}. */
@@ -75,7 +63,7 @@ public final class Owner {
 
     /** Returns whether an object that is created now accepts every thread. */
     public static boolean isWaived() {
-        return WAIVED.get();
+        return WAIVED.orElse(false);
     }
 
     /**

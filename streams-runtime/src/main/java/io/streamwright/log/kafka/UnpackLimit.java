@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnpackLimit {
     private static final byte[] DROPPED = new byte[0];
-    private static final ThreadLocal<@Nullable UnpackLimit> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<UnpackLimit> CURRENT = ScopedValue.newInstance();
 
     private final Consumer<byte[], byte[]> consumer;
     private final long maxBytes;
@@ -49,11 +49,9 @@ final class UnpackLimit {
 
     /** Polls the consumer. If it has {@link LimitedDeserializer}s, the result may end in records that were {@linkplain #isDropped dropped}. */
     ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-        CURRENT.set(this);
         try {
-            return consumer.poll(timeout);
+            return ScopedValue.where(CURRENT, this).call(() -> consumer.poll(timeout));
         } finally {
-            CURRENT.set(null);
             if (hasEndedPoll()) {
                 consumer.resume(paused);
             }
@@ -90,8 +88,7 @@ final class UnpackLimit {
     static final class LimitedDeserializer extends ByteArrayDeserializer {
         @Override
         public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
-            UnpackLimit limit = CURRENT.get();
-            if (limit == null || limit.admits(headers, data.remaining())) {
+            if (!CURRENT.isBound() || CURRENT.get().admits(headers, data.remaining())) {
                 byte[] copy = new byte[data.remaining()];
                 data.get(data.position(), copy);
                 return copy;
