@@ -19,6 +19,7 @@ import io.streamwright.loop.SteppedLoops;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.driven.DrivenApp;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.RunLoop;
 import io.streamwright.runtime.reading.Supervisor;
@@ -47,13 +48,8 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Internal: runs the engine of a {@link StreamsApp} step by step on the calling thread, for the test driver.
- *
- * <p>It never blocks; the caller advances the clock. A failed task stays failed until {@link #resume}. Confined to the
- * thread that starts it.
- */
-public final class SteppedApp {
+/** Runs the engine of a {@link StreamsApp} step by step. The test driver creates it by name, with {@link DrivenApp#of}. */
+final class SteppedApp implements DrivenApp {
     private final Blueprint blueprint;
     private final StreamsConfig config;
     private final RuntimeSettings settings;
@@ -71,7 +67,7 @@ public final class SteppedApp {
      * @param log the log client, which the caller must close
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
-    public SteppedApp(Topology topology, StreamsConfig config, EngineLog log, Path stateDirectory, Clock clock) {
+    SteppedApp(Topology topology, StreamsConfig config, EngineLog log, Path stateDirectory, Clock clock) {
         this(topology, config, log, stateDirectory, clock, UnaryOperator.identity());
     }
 
@@ -80,7 +76,7 @@ public final class SteppedApp {
      *
      * @param adapt takes the validated topology and returns the one to run
      */
-    public SteppedApp(
+    SteppedApp(
             Topology topology,
             StreamsConfig config,
             EngineLog log,
@@ -128,13 +124,7 @@ public final class SteppedApp {
                 given.listener()));
     }
 
-    /**
-     * Joins the group and creates missing internal topics and the tasks, which initialize during the first calls of
-     * {@code step}. A failed call to the log is not retried and leaves the application stopped.
-     *
-     * @throws IllegalStateException if the application is already running
-     * @throws io.streamwright.errors.MissingSourceTopicException if source topics do not exist
-     */
+    @Override
     public void start() {
         start(0); // the test driver cannot wait for idle upstream tasks
     }
@@ -144,7 +134,7 @@ public final class SteppedApp {
         start(reorders -> settings.task().time().forDriver(reorders, idleMs, true));
     }
 
-    /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
+    @Override
     public void startAsInProduction() {
         TimeSettings time = settings.task().time();
         start(_ -> time.forDriver(true, time.idleMs(), false));
@@ -205,20 +195,17 @@ public final class SteppedApp {
         }
     }
 
-    /** Returns the application's metrics, which are not reset by a restart. */
+    @Override
     public StreamsMetrics metrics() {
         return metrics;
     }
 
-    /** Returns whether the application was started and has not been stopped since. */
+    @Override
     public boolean isRunning() {
         return running != null;
     }
 
-    /**
-     * Does a bounded amount of processing: updates the global stores and, once they are restored, polls for input and
-     * runs the tasks. Then each committer takes a step. Returns whether work was done.
-     */
+    @Override
     public boolean step() {
         Running current = required();
         GlobalLoop global = current.engine.globalLoop().orElse(null);
@@ -229,15 +216,12 @@ public final class SteppedApp {
         return fed || worked;
     }
 
-    /**
-     * Delivers the results of completed asynchronous calls, such as commits and aborts, to the tasks, without
-     * processing input.
-     */
+    @Override
     public void takeResponses() {
         required().worker.takeResponses();
     }
 
-    /** Returns the milliseconds of monotonic time until the next retry backoff ends, or 0 if there is none. */
+    @Override
     public long waitsMs() {
         long nowMs = nowMs();
         Running current = required();
@@ -252,13 +236,13 @@ public final class SteppedApp {
                 .orElse(0);
     }
 
-    /** Returns the tasks; empty if the application is stopped. */
+    @Override
     public Collection<Task> tasks() {
         Running current = running;
         return current == null ? List.of() : current.worker.tasks();
     }
 
-    /** Returns the writable global stores by name; empty if the application is stopped. */
+    @Override
     public Map<String, StateStore> globalStores() {
         return Optional.ofNullable(running)
                 .flatMap(current -> current.engine.globalLoop())
@@ -266,45 +250,38 @@ public final class SteppedApp {
                 .orElse(Map.of());
     }
 
-    /** Returns and clears the first task or read failure. Later ones are attached as suppressed exceptions. */
+    @Override
     public Optional<RuntimeException> takeFailure() {
         Optional<RuntimeException> taken = Optional.ofNullable(failure);
         failure = null;
         return taken;
     }
 
-    /** Lets tasks that have failed try again. */
+    @Override
     public void resume() {
         required().engine.globalLoop().ifPresent(loop -> loop.resume(nowMs()));
         tasks().forEach(task -> task.resume(nowMs()));
     }
 
-    /** Asks all tasks to commit during the next calls of {@code step}. */
+    @Override
     public void requestCommit() {
         tasks().forEach(task -> task.requestCommit(nowMs()));
     }
 
-    /**
-     * Starts aborting all open transactions. The aborts complete in a later call of {@code step} or {@code
-     * takeResponses}.
-     */
+    @Override
     public void abort(Throwable cause) {
         tasks().forEach(task -> task.abort(cause, nowMs()));
         required().engine.globalLoop().ifPresent(GlobalLoop::rollBack);
     }
 
-    /**
-     * Stops immediately, discarding uncommitted work. The application can be restarted.
-     *
-     * @throws RuntimeException the first failure, thrown after everything has been closed
-     */
+    @Override
     public void stop() {
         required();
         running = null;
         cleanup.run();
     }
 
-    /** Deletes the local state. The application must be stopped. */
+    @Override
     public void cleanUp() {
         new StateDirectory(settings.stateDirectory()).delete();
     }

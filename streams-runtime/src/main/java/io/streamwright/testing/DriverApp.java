@@ -8,7 +8,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
-import io.streamwright.runtime.SteppedApp;
+import io.streamwright.runtime.driven.DrivenApp;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskFailure;
 import io.streamwright.transaction.TransactionFailedException;
@@ -45,7 +45,7 @@ final class DriverApp implements AutoCloseable {
     private final DriverLog log;
     private final DriverClock clock;
     private final FaultyLog faults = new FaultyLog();
-    private final SteppedApp app;
+    private final DrivenApp app;
     private final boolean asInProduction;
     private final long idleMs;
 
@@ -77,7 +77,7 @@ final class DriverApp implements AutoCloseable {
         this.clock = clock;
         Path directory = newDirectory(settings);
         try {
-            this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), directory, clock, adaptation);
+            this.app = DrivenApp.of(topology, settings, faults.wrap(log.newClient()), directory, clock, adaptation);
         } catch (RuntimeException e) {
             deleteEmpty(directory, e);
             throw e;
