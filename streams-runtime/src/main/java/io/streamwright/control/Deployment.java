@@ -6,7 +6,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Nonces;
-import io.streamwright.store.RowEdits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,29 +24,20 @@ import org.apache.kafka.common.Uuid;
  *
  * @param others the entries that describe no store, by their keys
  */
-public record Deployment(Map<String, StateDescription> stores, Map<String, Entry> others) {
-    public static final Deployment EMPTY = new Deployment(Map.of(), Map.of());
+public record Deployment(RecordedState state, Map<String, Entry> others) {
+    public static final Deployment EMPTY = new Deployment(RecordedState.EMPTY, Map.of());
 
     public Deployment {
-        // An earlier release takes the other entries for descriptions, and may have copied them into a savepoint.
-        stores = ImmutableSortedMap.copyOf(Maps.filterKeys(stores, key -> Keys.sectionOf(key) == Keys.Section.STORES));
+
         others = ImmutableSortedMap.copyOf(others);
     }
 
-    /** Returns the stores whose forwarded edits have not been orphaned. */
-    public Set<String> editedStores() {
-        return Maps.filterValues(stores, store -> store.holdsEdits() && !store.isOrphaned()).keySet().stream()
-                .flatMap(name -> RowEdits.editedBy(name).stream())
-                .collect(Collectors.toUnmodifiableSet());
+    public Map<String, StateDescription> descriptions() {
+        return state.descriptions();
     }
 
     public Optional<RecordedFill> fill() {
-        return RecordedFill.in(stores);
-    }
-
-    /** Returns the operators that have last run on this state; empty if they are not on record. */
-    public Optional<OperatorGraph> graph() {
-        return GraphPages.read(stores);
+        return state.fill();
     }
 
     /**
@@ -104,7 +94,8 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
     public Set<String> outputNames() {
         return outputs()
                 .map(Map::keySet)
-                .orElseGet(() -> RecordedTopics.derivedFrom(stores.values()).outputs());
+                .orElseGet(() ->
+                        RecordedTopics.derivedFrom(descriptions().values()).outputs());
     }
 
     public Optional<RepairMark> mark() {
@@ -130,26 +121,20 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
         return others.values().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    public Deployment withStores(Map<String, StateDescription> next) {
+    public Deployment withState(RecordedState next) {
         return new Deployment(next, others);
     }
 
     public Deployment withFill(RecordedFill fill) {
-        return with(List.of(new Entry.Store(RecordedFill.NAME, fill.toRecord())));
-    }
-
-    public Deployment withGraph(OperatorGraph graph) {
-        Map<String, StateDescription> next = new HashMap<>(Maps.filterKeys(stores, name -> !GraphPages.isPage(name)));
-        next.putAll(GraphPages.of(graph));
-        return withStores(next);
+        return withState(state.withFill(Optional.of(fill)));
     }
 
     public Deployment withoutFill() {
-        return with(List.of(new Entry.Removal(RecordedFill.NAME)));
+        return withState(state.withFill(Optional.empty()));
     }
 
     public Deployment withoutGaps() {
-        return with(List.of(new Entry.Removal(StateGaps.NAME)));
+        return withState(state.withGaps(StateGaps.NONE));
     }
 
     public Deployment withOutputs(Map<String, TableOutput> outputs) {
@@ -236,7 +221,7 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
     }
 
     Deployment with(List<Entry> changes) {
-        Map<String, StateDescription> nextStores = new HashMap<>(stores);
+        Map<String, StateDescription> nextStores = state.toEntries();
         Map<String, Entry> nextOthers = new HashMap<>(others);
         for (Entry change : changes) {
             if (change instanceof Entry.Removal) {
@@ -248,7 +233,7 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
                 nextOthers.put(change.key(), change);
             }
         }
-        return new Deployment(nextStores, nextOthers);
+        return new Deployment(RecordedState.ofEntries(nextStores), nextOthers);
     }
 
     /** Returns the entries that turn this record into another. */
@@ -268,7 +253,7 @@ public record Deployment(Map<String, StateDescription> stores, Map<String, Entry
 
     private Map<String, Entry> entries() {
         Map<String, Entry> all = new TreeMap<>(others);
-        stores.forEach((name, store) -> all.put(name, new Entry.Store(name, store)));
+        state.toEntries().forEach((name, store) -> all.put(name, new Entry.Store(name, store)));
         return all;
     }
 }

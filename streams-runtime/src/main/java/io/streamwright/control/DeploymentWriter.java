@@ -62,7 +62,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
             Deployment present = topic.read().deployment();
             if (mayBeStale
                     || differForTasks(before, present)
-                    || (concernsTasks && !present.stores().equals(before.stores()))) {
+                    || (concernsTasks && !present.state().equals(before.state()))) {
 
                 throw new TimeoutException("another instance or a command is changing topic " + topic.name());
             }

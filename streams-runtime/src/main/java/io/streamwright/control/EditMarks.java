@@ -1,6 +1,8 @@
 package io.streamwright.control;
 
 import com.google.common.base.Enums;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -18,13 +20,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the edits of savepoints have changed, so that the replay of an earlier dead letter does not undo it. Immutable.
  *
- * <p>Edits have growing numbers, and a dead letter has that of the last edit before it. The marks are an entry of the deployment record,
- * and so are saved and restored with the state. It has a note for each place, which is a store, a topic, or {@link #EVERYWHERE}. A note
- * lists {@code mark:edit}, oldest first. A mark is a {@link Change} or the hash of a key, never the key itself.
+ * <p>Edits have growing numbers, and a dead letter has that of the last edit before it. A place is a store, a topic, or
+ * {@link #EVERYWHERE}. A mark is a {@link Change} or the hash of a key, never the key itself.
+ *
+ * @param byPlace the edit of each mark, oldest first
+ * @param lastEdit the number of the last edit; 0 if there was none
  */
-public final class EditMarks {
+public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
+    public static final EditMarks NONE = new EditMarks(Map.of(), 0);
+
     /** No store can have this name. */
-    public static final String NAME = "application edits";
+    static final String NAME = "application edits";
 
     /** The place of erased keys. */
     public static final String EVERYWHERE = "all stores";
@@ -35,9 +41,6 @@ public final class EditMarks {
     // The entry must fit into one record. A mark takes about 25 bytes, and a key needs up to two.
     private static final int MAX_MARKS = 500;
     private static final int MAX_ERASURE_MARKS = 4_000;
-
-    private final Map<String, Map<String, Long>> byPlace;
-    private final long lastEdit;
 
     /** What has happened to a place as a whole. The names are stored. */
     public enum Change {
@@ -58,26 +61,31 @@ public final class EditMarks {
         REPLACED
     }
 
-    private EditMarks(Map<String, Map<String, Long>> byPlace) {
-        this.byPlace = byPlace;
-        this.lastEdit = byPlace.values().stream()
-                .flatMap(marks -> marks.values().stream())
-                .reduce(0L, Math::max);
+    public EditMarks {
+        byPlace = ImmutableSortedMap.copyOf(Maps.transformValues(byPlace, ImmutableMap::copyOf));
     }
 
-    public static EditMarks in(Map<String, StateDescription> records) {
+    public static EditMarks of(Map<String, Map<String, Long>> byPlace) {
+        return new EditMarks(
+                byPlace,
+                byPlace.values().stream()
+                        .flatMap(marks -> marks.values().stream())
+                        .reduce(0L, Math::max));
+    }
+
+    static EditMarks in(Map<String, StateDescription> records) {
         Notes notes = Optional.ofNullable(records.get(NAME))
                 .map(StateDescription::notes)
                 .orElse(Notes.NONE);
-        return new EditMarks(Maps.toMap(
+        return of(Maps.toMap(
                 notes.names(), place -> notes.get(Note.ofNumbersByName(place)).orElseThrow()));
     }
 
-    /** Returns the entry, with the mark that an earlier release has had the state until now. */
-    public StateDescription afterEarlierRelease(long nowMs) {
+    /** Returns a copy with the mark that an earlier release has had the state until now. */
+    public EditMarks afterEarlierRelease(long nowMs) {
         Draft draft = next(nowMs);
         draft.changed(UNKNOWN_PLACE, Change.UNNOTED);
-        return draft.toRecord().orElseThrow();
+        return draft.toMarks();
     }
 
     /** Returns the place of a topic, which stays the same under another application id. */
@@ -99,11 +107,6 @@ public final class EditMarks {
                         place -> !place.getValue().entrySet().stream()
                                 .allMatch(mark -> other.has(place.getKey(), mark.getKey(), mark.getValue() - 1)))
                 .keySet());
-    }
-
-    /** Returns the number of the last edit; 0 if there was none. */
-    public long lastEdit() {
-        return lastEdit;
     }
 
     public boolean has(String place, Change change, long afterEdit) {
@@ -149,6 +152,15 @@ public final class EditMarks {
         return new Draft(byPlace, Math.max(createdMs, lastEdit + 1));
     }
 
+    /** Returns the entry; empty if there are no marks. */
+    Optional<StateDescription> toRecord() {
+        Notes notes = Notes.NONE;
+        for (Map.Entry<String, Map<String, Long>> place : byPlace.entrySet()) {
+            notes = notes.with(Note.ofNumbersByName(place.getKey()), place.getValue());
+        }
+        return byPlace.isEmpty() ? Optional.empty() : Optional.of(StateDescription.ofNotes(Map.of(), notes));
+    }
+
     /** Adds the marks of one edit. Confined to one thread. */
     public static final class Draft {
         private final Map<String, Map<String, Long>> byPlace = new HashMap<>();
@@ -188,13 +200,8 @@ public final class EditMarks {
             }
         }
 
-        /** Returns the entry; empty if there are no marks. */
-        public Optional<StateDescription> toRecord() {
-            Notes notes = Notes.NONE;
-            for (Map.Entry<String, Map<String, Long>> place : byPlace.entrySet()) {
-                notes = notes.with(Note.ofNumbersByName(place.getKey()), place.getValue());
-            }
-            return byPlace.isEmpty() ? Optional.empty() : Optional.of(StateDescription.ofNotes(Map.of(), notes));
+        public EditMarks toMarks() {
+            return of(byPlace);
         }
     }
 }

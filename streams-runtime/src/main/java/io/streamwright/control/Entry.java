@@ -43,8 +43,7 @@ public sealed interface Entry {
         String text = Objects.requireNonNullElse(value, "");
         try {
             return switch (Keys.sectionOf(key)) {
-                case STORES ->
-                    value == null ? new Removal(key) : new Store(key, StateDescription.fromBytes(text.getBytes(UTF_8)));
+                case STORES -> value == null ? new Removal(key) : aboutState(key, text);
                 case APPLICATION -> value == null ? new Removal(key) : aboutApplication(key, text);
                 case REQUESTS -> value == null && key.equals(Keys.WITNESS) ? new Removal(key) : request(key, text);
                 case HISTORY -> new Noted(key, Event.decode(text));
@@ -52,6 +51,12 @@ public sealed interface Entry {
         } catch (IllegalArgumentException malformed) {
             return new Damaged(key, text, String.valueOf(malformed.getMessage()));
         }
+    }
+
+    private static Entry aboutState(String key, String value) {
+        StateDescription description = StateDescription.fromBytes(value.getBytes(UTF_8));
+        var _ = RecordedState.ofEntries(Map.of(key, description)); // throws if a fill or mark is malformed
+        return new Store(key, description);
     }
 
     private static Entry aboutApplication(String key, String value) {

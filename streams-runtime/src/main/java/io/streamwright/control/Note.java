@@ -84,10 +84,8 @@ public final class Note<T> {
         return new Note<>(
                 name,
                 text -> ITEMS.splitToStream(text)
-                        .map(Splitter.on(':')::splitToList)
-                        .collect(Collectors.toMap(
-                                parts -> new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))),
-                                parts -> Long.valueOf(parts.get(2)))),
+                        .map(item -> new Fields(Splitter.on(':').splitToList(item)))
+                        .collect(Collectors.toMap(parts -> parts.partition(0), parts -> parts.number(2))),
                 offsets -> sorted(offsets.entrySet().stream()
                         .map(one -> one.getKey().topic() + ":" + one.getKey().partition() + ":" + one.getValue())));
     }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -14,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * of all instances, the next start replaces it by one that starts over.
  *
  * @param topology the mark by which the group admits instances; empty after a restore or a partial reset
- * @param inputs the partition counts of the topics whose tasks take part. The entry has them as a store does, so that a restore renames them
+ * @param inputs the partition counts of the topics whose tasks take part
  * @param toolOffsets the offsets without metadata when it began. A tool that sets offsets erases a task's progress
  * @param earlier the targets of earlier fills, whose rows may still be in topics
  * @param racing the {@linkplain Fill#quiet quiet} targets of this fill and earlier ones whose rows pass topics, where a deletion can overtake them
@@ -45,7 +46,7 @@ public record RecordedFill(
         this(fill, topology, inputs, toolOffsets, Set.of(), Set.of());
     }
 
-    public static Optional<RecordedFill> in(Map<String, StateDescription> records) {
+    static Optional<RecordedFill> in(Map<String, StateDescription> records) {
         return Optional.ofNullable(records.get(NAME)).flatMap(RecordedFill::of);
     }
 
@@ -79,6 +80,11 @@ public record RecordedFill(
     /** Returns a copy that no topology can continue, so that it starts over unless it has ended. */
     public RecordedFill withoutProgress() {
         return new RecordedFill(fill, "", inputs, toolOffsets, earlier, racing);
+    }
+
+    /** Returns the fill of a copy of the state, which has no progress. */
+    RecordedFill copied(UnaryOperator<String> newName) {
+        return new RecordedFill(fill, "", StateDescription.withNewNames(inputs, newName), toolOffsets, earlier, racing);
     }
 
     /** Returns the targets that may still lack rows. */

@@ -140,7 +140,8 @@ final class DeadLetterScan {
                 .filter(input -> input.isHashed() && application.hasGrown(input))
                 .map(GrownInput::topic)
                 .collect(Collectors.toSet());
-        this.placement = new ReplayPlacement(history.image().deployment().stores(), topics.partitionCounts(grown));
+        this.placement =
+                new ReplayPlacement(history.image().deployment().descriptions(), topics.partitionCounts(grown));
         this.changes = new LaterChanges(application.id(), history, placement);
         this.replaysEndOffset = hasReplays
                 ? requireNonNull((isExact ? topics.endOffsets(Set.of(replays)) : topics.stableOffsets(Set.of(replays)))

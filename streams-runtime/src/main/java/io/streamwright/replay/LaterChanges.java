@@ -9,14 +9,13 @@ import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.EditMarks.Verdict;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,13 +30,13 @@ final class LaterChanges {
     private final boolean isOfEarlierRelease;
 
     LaterChanges(String applicationId, History history, ReplayPlacement placement) {
-        Map<String, StateDescription> stores = history.image().deployment().stores();
+        RecordedState state = history.image().deployment().state();
         this.history = history;
         this.placement = placement;
         this.applicationId = applicationId;
-        this.edits = EditMarks.in(stores);
-        this.builds = new Builds(stores);
-        this.isOfEarlierRelease = InputReaders.areOfEarlierRelease(stores);
+        this.edits = state.edits();
+        this.builds = new Builds(state.descriptions());
+        this.isOfEarlierRelease = InputReaders.areOfEarlierRelease(state.descriptions());
     }
 
     /** Returns why an edit keeps a record from being queued. */

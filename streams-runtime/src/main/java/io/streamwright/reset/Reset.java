@@ -28,6 +28,7 @@ import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.EditMarks;
 import io.streamwright.control.Entry;
 import io.streamwright.control.RecordedFill;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.StateDescription;
@@ -111,7 +112,7 @@ final class Reset {
         checkHistory();
         options.intermediateTopics()
                 .forEach(topic ->
-                        offsets.putAll(inputs.skip(topic, inventory.deployment().stores())));
+                        offsets.putAll(inputs.skip(topic, inventory.deployment().descriptions())));
         check.conclude();
 
         boolean canDelete = application.log().topics().canDelete();
@@ -202,21 +203,18 @@ final class Reset {
         Deployment before = inventory.deployment();
         long nowMs = Clock.system().nowMs();
         Map<String, StateDescription> staying =
-                new HashMap<>(Maps.filterValues(before.stores(), store -> !topics.contains(store.topic())));
+                new HashMap<>(Maps.filterValues(before.descriptions(), store -> !topics.contains(store.topic())));
         topics.forEach(topic -> staying.remove(StateDescription.nameOfTopic(application.id(), topic)));
-        if (isOfShadow()) {
-            staying.remove(EditMarks.NAME); // a switch would take them for proof that the edits are still there
-        }
-        Deployment next = before.withStores(
-                        Maps.transformValues(staying, store -> FormerInputs.keptByReset(store, nowMs)))
+        RecordedState state = before.state()
+                .withDescriptions(staying)
+                .withEach(store -> FormerInputs.keptByReset(store, nowMs))
+                .withFill(before.fill().map(RecordedFill::withoutProgress));
+        // A switch would take a shadow's marks for proof that the edits are still there.
+        return before.withState(isOfShadow() ? state.withEdits(EditMarks.NONE) : state)
                 .withIdsFor(topics, Set.of())
                 .withCorrections(Entry.Corrections.NONE)
                 .withOutdatedOutputs(before.outputNames())
                 .unmarked();
-        return next.fill()
-                .map(RecordedFill::withoutProgress)
-                .map(next::withFill)
-                .orElse(next);
     }
 
     private void withdrawQueuedReplays(TransactionalWriter writer) {

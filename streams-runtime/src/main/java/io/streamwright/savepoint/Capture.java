@@ -84,7 +84,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         ApplicationLog application = inventory.application();
         String id = application.id();
         OwnTopics own = inventory.own();
-        Map<String, StateDescription> deployment = inventory.deployment().stores();
+        Map<String, StateDescription> deployment = inventory.deployment().descriptions();
         Map<String, Role> roles = new TreeMap<>();
         inventory.inputs().forEach(input -> roles.put(input, Role.INPUT));
         deployment.values().stream()
@@ -106,7 +106,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
     /** Completes the files of a copy that has reached a cut. */
     Manifest finish(Cut cut, TopicCopy copy, boolean withRows) {
         String id = inventory.application().id();
-        Map<String, StateDescription> deployment = inventory.deployment().stores();
+        Map<String, StateDescription> deployment = inventory.deployment().descriptions();
         // The older records of a key are a versioned store's history, and a store that is not described may be one.
         Set<String> compacted = Maps.filterEntries(
                         deployment,
@@ -124,9 +124,9 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                 new Manifest(
                         id,
                         Clock.system().nowMs(),
-                        deployment,
+                        inventory.deployment().state(),
                         topics,
-                        omissions(inventory.own(), deployment),
+                        omissions(inventory.own()),
                         inventory.recorded(),
                         Map.of()),
                 draft);
@@ -169,9 +169,9 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         return saved;
     }
 
-    private List<String> omissions(OwnTopics own, Map<String, StateDescription> deployment) {
+    private List<String> omissions(OwnTopics own) {
         List<String> omissions = new ArrayList<>();
-        Maps.filterValues(deployment, store -> store.isStore() && !store.hasOwnChangelog())
+        Maps.filterValues(inventory.deployment().state().stores(), store -> !store.hasOwnChangelog())
                 .forEach((name, store) -> omissions.add("store " + name + " is not in the savepoint: "
                         + (store.topic().isEmpty()
                                 ? "it has no changelog"

@@ -91,7 +91,7 @@ final class KeyMove<K, R> {
             return Optional.of(image.topic());
         }
         Set<String> keyedBy = (isOfLeftTable() ? leftTable().partitioning().orElseThrow() : rows).keyedBy();
-        Stream<String> ofNeighbours = image.manifest().deployment().values().stream()
+        Stream<String> ofNeighbours = image.manifest().descriptions().values().stream()
                 .flatMap(store -> store.partitioning().stream())
                 .filter(other -> !Collections.disjoint(other.keyedBy(), keyedBy))
                 .flatMap(other -> other.keyedBy().stream());
@@ -106,7 +106,7 @@ final class KeyMove<K, R> {
     }
 
     private StateDescription leftTable() {
-        return Optional.ofNullable(image.manifest().deployment().get(rows.subscribers()))
+        return Optional.ofNullable(image.manifest().descriptions().get(rows.subscribers()))
                 .orElseThrow(() -> refusal("its left table has no changelog"));
     }
 

@@ -13,7 +13,7 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.Deployment;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
 import io.streamwright.store.RowEdits;
@@ -39,7 +39,6 @@ import org.apache.kafka.common.Uuid;
  * <p>Its file has the line {@code streamwright-savepoint}, the format version (4), the components in the order of their
  * declaration, and the CRC-32C of all that (4). A collection follows its size (4), and a text its length in UTF-8 (4).
  *
- * @param deployment the deployment record
  * @param omissions describes the state that is not in the savepoint
  * @param recorded the files of release d1334c59 end before it, and that release ignores it
  * @param sourceRows the {@link SourceRows} of each partition, by store. Left out if there are none
@@ -47,7 +46,7 @@ import org.apache.kafka.common.Uuid;
 record Manifest(
         String applicationId,
         long createdMs,
-        Map<String, StateDescription> deployment,
+        RecordedState state,
         List<SavedTopic> topics,
         List<String> omissions,
         RecordedTopics recorded,
@@ -67,10 +66,14 @@ record Manifest(
     private static final int FORMAT = 3;
 
     Manifest {
-        deployment = ImmutableSortedMap.copyOf(deployment);
+
         topics = topics.stream().sorted(Comparator.comparing(SavedTopic::name)).toList();
         omissions = List.copyOf(omissions);
         sourceRows = ImmutableSortedMap.copyOf(sourceRows);
+    }
+
+    Map<String, StateDescription> descriptions() {
+        return state.descriptions();
     }
 
     List<SavedTopic> topics(SavedTopic.Role... roles) {
@@ -105,7 +108,7 @@ record Manifest(
     private SortedMap<String, SavedTopic> changelogsOf(Predicate<StateDescription> isWanted) {
         Map<String, SavedTopic> byName = Maps.uniqueIndex(topics(SavedTopic.Role.CHANGELOG), SavedTopic::name);
         SortedMap<String, SavedTopic> changelogs = new TreeMap<>();
-        deployment.forEach((name, store) -> {
+        descriptions().forEach((name, store) -> {
             SavedTopic topic = byName.get(store.topic());
             if (isWanted.test(store) && topic != null) {
                 changelogs.put(name, topic);
@@ -118,7 +121,7 @@ record Manifest(
         return new Manifest(
                 applicationId,
                 createdMs,
-                deployment,
+                state,
                 Stream.concat(topics.stream().filter(other -> !other.name().equals(topic.name())), Stream.of(topic))
                         .toList(),
                 omissions,
@@ -127,20 +130,24 @@ record Manifest(
     }
 
     Manifest with(String name, StateDescription store) {
-        Map<String, StateDescription> all = new HashMap<>(deployment);
+        Map<String, StateDescription> all = new HashMap<>(descriptions());
         all.put(name, store);
-        return new Manifest(applicationId, createdMs, all, topics, omissions, recorded, sourceRows);
+        return with(state.withDescriptions(all));
+    }
+
+    Manifest with(RecordedState next) {
+        return new Manifest(applicationId, createdMs, next, topics, omissions, recorded, sourceRows);
     }
 
     Manifest withSourceRows(Map<String, List<RecordFile>> rows) {
-        return new Manifest(applicationId, createdMs, deployment, topics, omissions, recorded, rows);
+        return new Manifest(applicationId, createdMs, state, topics, omissions, recorded, rows);
     }
 
     Manifest omitting(List<String> more) {
         return new Manifest(
                 applicationId,
                 createdMs,
-                deployment,
+                state,
                 topics,
                 Stream.concat(omissions.stream(), more.stream()).toList(),
                 recorded,
@@ -153,7 +160,7 @@ record Manifest(
         out.writeInt(FORMAT);
         writeText(out, applicationId);
         out.writeLong(createdMs);
-        writeMap(out, Maps.transformValues(deployment, store -> new String(store.toBytes(), UTF_8)));
+        writeMap(out, Maps.transformValues(state.toEntries(), store -> new String(store.toBytes(), UTF_8)));
         out.writeInt(topics.size());
         for (SavedTopic topic : topics) {
             writeTopic(out, topic);
@@ -228,19 +235,17 @@ record Manifest(
             }
             String applicationId = readText(in);
             long createdMs = in.getLong();
-            Map<String, StateDescription> stores = new Deployment(
-                            Maps.transformValues(readMap(in), text -> StateDescription.fromBytes(text.getBytes(UTF_8))),
-                            Map.of())
-                    .stores();
+            RecordedState state = RecordedState.ofEntries(
+                    Maps.transformValues(readMap(in), text -> StateDescription.fromBytes(text.getBytes(UTF_8))));
             return new Manifest(
                     applicationId,
                     createdMs,
-                    stores,
+                    state,
                     readList(in, Manifest::readTopic),
                     readList(in, FieldBytes::readText),
                     in.remaining() > Integer.BYTES
                             ? RecordedTopics.parse(readText(in))
-                            : RecordedTopics.derivedFrom(stores.values()),
+                            : RecordedTopics.derivedFrom(state.descriptions().values()),
                     in.remaining() > Integer.BYTES
                             ? ImmutableMap.copyOf(readList(
                                     in, same -> Map.entry(readText(same), readList(same, Manifest::readFile))))

@@ -67,7 +67,7 @@ final class Redistribution {
     }
 
     Manifest run(Consumer<String> progress) {
-        Map<String, StateDescription> deployment = new HashMap<>(manifest.deployment());
+        Map<String, StateDescription> deployment = new HashMap<>(manifest.descriptions());
         Map<String, SavedTopic> moved = new HashMap<>();
         growth.used.forEach((name, store) -> {
             SavedTopic saved = topics.get(store.topic());
@@ -95,7 +95,7 @@ final class Redistribution {
         return new Manifest(
                 manifest.applicationId(),
                 manifest.createdMs(),
-                deployment,
+                manifest.state().withDescriptions(deployment),
                 List.copyOf(moved.values()),
                 manifest.omissions().stream()
                         .filter(line -> !line.startsWith("store "))

@@ -123,7 +123,7 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
         Map<TopicPartition, Long> ends = topics.endOffsets(partitions);
         Rescaling.Partitioner partitioner = rescaling.partitionerOf(Set.of(input.name()));
         int windowBytes =
-                Partitioning.windowBytesOf(input.name(), manifest.deployment().values());
+                Partitioning.windowBytesOf(input.name(), manifest.descriptions().values());
         return partitions.stream()
                 .sorted(Comparator.comparingInt(TopicPartition::partition))
                 .filter(partition -> !CommittedScan.scan(

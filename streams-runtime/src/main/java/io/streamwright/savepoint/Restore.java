@@ -122,15 +122,9 @@ record Restore(
 
     private Deployment deployment() {
         long nowMs = Clock.system().nowMs();
-        var copied = new Deployment(
-                Maps.transformValues(
-                        manifest.deployment(),
-                        store -> FormerInputs.restored(store, plan.replacedInputs, nowMs)
-                                .copied(plan::newName)),
-                Map.of());
-        Deployment stores = copied.graph()
-                .map(graph -> copied.withGraph(graph.renamed(plan::newName)))
-                .orElse(copied);
+        Deployment stores = Deployment.EMPTY.withState(manifest.state()
+                .withEach(store -> FormerInputs.restored(store, plan.replacedInputs, nowMs))
+                .copied(plan::newName));
         return manifest.recorded().isComplete() && plan.shadow.copies.isEmpty()
                 ? stores.withTopics(plan.shadow.asWritten(manifest.recorded().renamed(plan.newNames)))
                 : stores;

@@ -168,7 +168,7 @@ final class RestorePlan {
                 .forEach(doubt -> check.ask(
                         Question.PARTIAL_SAVEPOINT, doubt + ". If savepoint inspect shows all stores and inputs"));
         Maps.filterValues(
-                        manifest.deployment(),
+                        manifest.descriptions(),
                         store -> store.hasOwnChangelog() && !store.isOrphaned() && !newNames.containsKey(store.topic()))
                 .values()
                 .forEach(store -> check.askAbout(
@@ -180,7 +180,7 @@ final class RestorePlan {
     /** A call's idempotency key derives from the offset, key and value of its record, which another topic can repeat. */
     private void warnOfIdempotencyKeys() {
         Set<String> calls = new TreeSet<>(Maps.filterValues(
-                        manifest.deployment(),
+                        manifest.descriptions(),
                         store -> !store.isOrphaned()
                                 && store.partitioning()
                                         .filter(rows -> rows.kind() == RowKind.CALLS)
@@ -318,7 +318,7 @@ final class RestorePlan {
         }
         if (present.isEmpty()) {
             Set<String> tables = Maps.filterValues(
-                            manifest.deployment(), store -> store.topic().equals(name))
+                            manifest.descriptions(), store -> store.topic().equals(name))
                     .keySet();
             if (!tables.isEmpty()) {
                 throw new SavepointException("stores " + tables + " have their rows only in topic " + name
@@ -379,7 +379,7 @@ final class RestorePlan {
             inputs.addGrowth(target.growthOf(
                     input,
                     present,
-                    manifest.deployment().values().stream()
+                    manifest.descriptions().values().stream()
                             .anyMatch(store -> store.grown().getOrDefault(input, false))));
             // Global tables read without a group, so no request finds them.
             lines.add(
@@ -428,7 +428,7 @@ final class RestorePlan {
     }
 
     private void skip(String input) {
-        inputOffsets.putAll(inputs.skip(input, manifest.deployment()));
+        inputOffsets.putAll(inputs.skip(input, manifest.descriptions()));
         lines.add("skip the records of intermediate topic " + input);
     }
 

@@ -82,9 +82,9 @@ final class RestoredOutputs implements AutoCloseable {
         this.plan = plan;
         this.target = plan.inventory.application();
         this.before = plan.inventory.deployment();
-        this.formerStores = StoreComparison.inUse(before.stores());
-        this.savedStores = StoreComparison.inUse(savepoint.manifest.deployment());
-        this.tableStores = Stream.of(before, new Deployment(savepoint.manifest.deployment(), Map.of()))
+        this.formerStores = before.state().storesInUse();
+        this.savedStores = savepoint.manifest.state().storesInUse();
+        this.tableStores = Stream.of(before.state(), savepoint.manifest.state())
                 .flatMap(state -> state.graph().stream())
                 .map(graph -> graph.tableOperators().all().stream()
                         .flatMap(table -> table.store().stream())
@@ -358,7 +358,8 @@ final class RestoredOutputs implements AutoCloseable {
         lines.addAll(failures);
         uncorrected.forEach(output -> lines.add("WARNING: " + before.warningAbout(output)));
         if (!knowsFormerState() && !plan.shadow.isShadow()) {
-            new Deployment(savepoint.manifest.deployment(), Map.of())
+            Deployment.EMPTY
+                    .withState(savepoint.manifest.state())
                     .outputNames()
                     .forEach(output -> lines.add("output " + output + " is not corrected, since application "
                             + target.id() + " has no recorded state to compare with: it gets only later updates"));

@@ -195,7 +195,7 @@ final class RestoredTopics {
     }
 
     private Optional<Map.Entry<String, StateDescription>> storeOf(SavedTopic changelog) {
-        return manifest.deployment().entrySet().stream()
+        return manifest.descriptions().entrySet().stream()
                 .filter(store -> store.getValue().topic().equals(changelog.name()))
                 .findAny();
     }

@@ -190,9 +190,9 @@ record SavedEdits(StoreImage image) {
 
     /** Removes the stores of edits that are empty or orphaned, so that a restore needs no topic for them. */
     static Manifest withoutFinished(Manifest manifest, DraftDirectory draft) {
-        Map<String, StateDescription> deployment = new HashMap<>(manifest.deployment());
+        Map<String, StateDescription> deployment = new HashMap<>(manifest.descriptions());
         Map<String, SavedTopic> topics = new HashMap<>(Maps.uniqueIndex(manifest.topics(), SavedTopic::name));
-        Maps.filterValues(manifest.deployment(), StateDescription::holdsEdits).forEach((name, store) -> {
+        Maps.filterValues(manifest.descriptions(), StateDescription::holdsEdits).forEach((name, store) -> {
             SavedTopic topic = topics.get(store.topic());
             if (topic == null || topic.records() == 0 || store.isOrphaned()) {
                 deployment.remove(name);
@@ -203,7 +203,7 @@ record SavedEdits(StoreImage image) {
         return new Manifest(
                 manifest.applicationId(),
                 manifest.createdMs(),
-                deployment,
+                manifest.state().withDescriptions(deployment),
                 List.copyOf(topics.values()),
                 manifest.omissions(),
                 manifest.recorded(),

@@ -87,10 +87,10 @@ final class SavedInputs {
             }
         }
         this.readers = InputReaders.in(
-                        manifest.deployment(), inventory.deployment().stores())
+                        manifest.descriptions(), inventory.deployment().descriptions())
                 .withUndescribed(
                         Lists.transform(manifest.topics(Role.CHANGELOG), SavedTopic::name),
-                        manifest.deployment(),
+                        manifest.descriptions(),
                         Inventory.topicsOf(offsets.keySet()),
                         manifest.applicationId());
         this.state = new RetainedInput.State(Math.abs(Clock.system().nowMs() - manifest.createdMs()), this::keysIn);
@@ -179,7 +179,7 @@ final class SavedInputs {
             return List.of(() -> KeyIndex.EMPTY);
         }
         List<Supplier<KeyIndex>> tables = new ArrayList<>();
-        for (String name : readers.tablesKeyedBy(input.topic(), manifest.deployment())) {
+        for (String name : readers.tablesKeyedBy(input.topic(), manifest.state())) {
             Optional.ofNullable(manifest.changelogs().get(name))
                     .flatMap(changelog -> changelog.partition(input.partition()))
                     .map(SavedTopic.Partition::file)
@@ -201,7 +201,7 @@ final class SavedInputs {
     }
 
     private String sourceOf(String store) {
-        return requireNonNull(manifest.deployment().get(store)).topic();
+        return requireNonNull(manifest.descriptions().get(store)).topic();
     }
 
     /**

@@ -76,7 +76,7 @@ public final class Savepoint {
         List<String> lines = new ArrayList<>();
         Map<String, SavedTopic> changelogs = manifest.changelogs();
         changelogs.forEach((name, topic) -> lines.add("store " + name + ": "
-                + requireNonNull(manifest.deployment().get(name)).shape() + ", " + sizeOf(topic)));
+                + requireNonNull(manifest.descriptions().get(name)).shape() + ", " + sizeOf(topic)));
         Map<String, SavedTopic> edits = manifest.edits();
         edits.forEach((name, topic) -> lines.add("edits to forward from store " + name + ": " + sizeOf(topic)));
         manifest.topics(Role.CHANGELOG).stream()

@@ -82,7 +82,7 @@ public final class SavepointEdit implements AutoCloseable {
 
     SavepointEdit(Path source, Manifest manifest, Path target) {
         this.manifest = manifest;
-        this.marks = EditMarks.in(manifest.deployment()).next(manifest.createdMs());
+        this.marks = manifest.state().edits().next(manifest.createdMs());
         this.draft = new DraftDirectory(target);
         try {
             draft.copyAll(source, manifest.files());
@@ -114,7 +114,7 @@ public final class SavepointEdit implements AutoCloseable {
     public void addStore(String name, int partitions) {
         String changelog = manifest.applicationId() + "-" + name + "-changelog";
         manifest = step(() -> {
-            if (manifest.deployment().containsKey(name)
+            if (manifest.descriptions().containsKey(name)
                     || manifest.topics().stream().anyMatch(topic -> topic.name().equals(changelog))) {
                 throw new SavepointException("the application already has a store " + name);
             }
@@ -432,7 +432,7 @@ public final class SavepointEdit implements AutoCloseable {
             images.add(new KeySample(image).mayHaveSchemaIds() ? 0 : images.size(), image);
         }
         for (SavedTopic topic : manifest.topics(Role.CHANGELOG)) {
-            if (manifest.deployment().isEmpty()) {
+            if (manifest.state().isEmpty()) {
                 throw new SavepointException(
                         "the kinds of the stores are not recorded. Run the application with this library once, and create another savepoint");
             }
@@ -619,8 +619,8 @@ public final class SavepointEdit implements AutoCloseable {
         warnings().forEach(LOG::warn);
         Path directory = step(() -> {
             rekeyed.forEach(this::holdBackFormerKeys);
-            if (!manifest.deployment().isEmpty()) {
-                marks.toRecord().ifPresent(entry -> manifest = manifest.with(EditMarks.NAME, entry));
+            if (!manifest.state().isEmpty()) {
+                manifest = manifest.with(manifest.state().withEdits(marks.toMarks()));
             }
             formerKeys.requireNoneLeft(draft.path(), manifest);
             return draft.commit(manifest);

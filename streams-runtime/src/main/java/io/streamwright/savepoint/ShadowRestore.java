@@ -146,7 +146,7 @@ final class ShadowRestore {
         }
         Set<String> ofTables = new TreeSet<>(Sets.intersection(
                 manifest.recorded().globals(), manifest.recorded().outputs()));
-        manifest.deployment().values().stream()
+        manifest.descriptions().values().stream()
                 .map(StateDescription::topic)
                 .filter(copies::containsKey)
                 .forEach(ofTables::add);
@@ -187,8 +187,7 @@ final class ShadowRestore {
                                 .forEach(number -> ends.put(
                                         new TopicPartition(name, number),
                                         output.offsets().get(number)))));
-        String historyId = manifest.deployment().values().stream()
-                .filter(store -> store.isStore() && !store.isOrphaned())
+        String historyId = manifest.state().storesInUse().values().stream()
                 .map(StateDescription::writtenTo)
                 .filter(id -> !id.isEmpty() && SubstituteId.isLasting(Uuid.fromString(id)))
                 .findFirst()

@@ -69,9 +69,7 @@ final class SourceRows {
     /** Returns the stores that are loaded from an input. */
     static Map<String, StateDescription> storesIn(Manifest manifest) {
         return Maps.filterValues(
-                manifest.deployment(),
-                store ->
-                        store.isStore() && !store.isOrphaned() && !store.topic().isEmpty() && !store.hasOwnChangelog());
+                manifest.state().storesInUse(), store -> !store.topic().isEmpty() && !store.hasOwnChangelog());
     }
 
     private static Set<String> storesWithFormerRows(Manifest manifest) {
@@ -80,12 +78,12 @@ final class SourceRows {
 
     /** Adds the rows of the compacted topics that this user may read. */
     static Manifest save(Manifest manifest, EngineLog log, DraftDirectory draft) {
-        InputReaders readers = InputReaders.in(manifest.deployment(), Map.of());
+        InputReaders readers = InputReaders.in(manifest.descriptions(), Map.of());
         Map<String, List<RecordFile>> files = new HashMap<>();
         List<String> doubts = new ArrayList<>();
         for (SavedTopic topic : manifest.topics(SavedTopic.Role.INPUT)) {
             for (String name : readers.storesOn(topic.name(), InputUse.ROWS)) {
-                StateDescription store = requireNonNull(manifest.deployment().get(name));
+                StateDescription store = requireNonNull(manifest.descriptions().get(name));
                 if (!store.topic().equals(topic.name()) || RecordedKinds.of(name, store, List.of()) != RowKind.TABLE) {
                     continue;
                 }
@@ -151,7 +149,7 @@ final class SourceRows {
         for (String store : storesWithFormerRows(manifest)) {
             String edits = RowEdits.storeOf(store);
             rest = rest.with(
-                    edits, requireNonNull(manifest.deployment().get(edits)).orphaned());
+                    edits, requireNonNull(manifest.descriptions().get(edits)).orphaned());
         }
         return SavedEdits.withoutFinished(rest, draft);
     }

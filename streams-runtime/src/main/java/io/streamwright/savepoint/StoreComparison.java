@@ -1,6 +1,5 @@
 package io.streamwright.savepoint;
 
-import com.google.common.collect.Maps;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
@@ -22,9 +21,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Compares the stores that a restore replaces with those of its savepoint. A store that is missing or orphaned has no rows. */
 record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scratch) {
-    static Map<String, StateDescription> inUse(Map<String, StateDescription> records) {
-        return Maps.filterValues(records, store -> store.isStore() && !store.isOrphaned());
-    }
 
     /**
      * Returns the notes of the keys that differ in some partitions. All saved keys count as such after an interrupted command. So do all
@@ -33,8 +29,8 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
     RecordFile differences(String name, List<Integer> partitions) {
         boolean isWhole = plan.inventory.mark().isEmpty();
         StateDescription former =
-                isWhole ? inUse(plan.inventory.deployment().stores()).get(name) : null;
-        StateDescription saved = inUse(savepoint.manifest.deployment()).get(name);
+                isWhole ? plan.inventory.deployment().state().storesInUse().get(name) : null;
+        StateDescription saved = savepoint.manifest.state().storesInUse().get(name);
         Optional<SavedTopic> changelog = Optional.ofNullable(saved)
                 .map(_ -> savepoint.manifest.changelogs().get(name));
         boolean hasSameTopic = former != null && saved != null && former.topic().equals(saved.topic());

@@ -73,7 +73,7 @@ record StoreImage(
                 .forEach(file -> file.forFirst(ROWS_TO_TELL_THE_KIND - (long) first.size(), directory, first::add));
         boolean isStore = topic.role() == Role.CHANGELOG;
         first.removeIf(row -> (isStore && row.key() == null) || row.value() == null);
-        StateDescription description = manifest.deployment()
+        StateDescription description = manifest.descriptions()
                 .getOrDefault(recordedName(manifest, name, topic), StateDescription.ofUnrecordedTopic());
         Optional<RowKind> kind = isStore
                 ? Optional.of(RecordedKinds.of(name, description, first))
@@ -126,7 +126,7 @@ record StoreImage(
     /** Returns the manifest without the types of the selected keys or values. */
     Manifest converted(boolean isKey) {
         String recorded = recordedName(manifest, name, topic);
-        return manifest.deployment().containsKey(recorded)
+        return manifest.descriptions().containsKey(recorded)
                 ? manifest.with(
                         recorded,
                         description.converted(field -> selected.isEmpty()
@@ -279,7 +279,7 @@ record StoreImage(
         return input.startsWith(manifest.applicationId() + "-")
                 ? RecordedKinds.ofTopic(
                                 input,
-                                manifest.deployment()
+                                manifest.descriptions()
                                         .getOrDefault(
                                                 StateDescription.nameOfTopic(manifest.applicationId(), input),
                                                 StateDescription.ofUnrecordedTopic()),
@@ -356,7 +356,7 @@ record StoreImage(
                     .serdes()
                     .type(field(true, kind() == RowKind.UNMATCHED ? HeldData.LEFT : HeldData.WHOLE)));
         }
-        List<String> types = manifest.deployment().values().stream()
+        List<String> types = manifest.descriptions().values().stream()
                 .filter(store -> store.isOfWindowedAggregation()
                         && !store.isOrphaned()
                         && store.serdes().windowBytes(HeldData.WHOLE) == 0

@@ -65,7 +65,7 @@ record StrandedLetters(Manifest manifest, ApplicationLog target, boolean isSameL
                 && letter.text(DeadLetterHeaders.ATTEMPT).isEmpty()) {
             places.add(letter.text(DeadLetterHeaders.TOPIC));
             places.addAll(Splitter.on(',').splitToList(letter.text(DeadLetterHeaders.STATEFUL)));
-            places.addAll(new Builds(manifest.deployment()).unchangedIn(letter.text(DeadLetterHeaders.AGGREGATIONS)));
+            places.addAll(new Builds(manifest.descriptions()).unchangedIn(letter.text(DeadLetterHeaders.AGGREGATIONS)));
         }
     }
 }

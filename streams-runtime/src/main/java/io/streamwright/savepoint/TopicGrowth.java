@@ -28,7 +28,7 @@ final class TopicGrowth {
 
     TopicGrowth(Manifest manifest, Rescaling rescaling) {
         this.used = ImmutableMap.copyOf(
-                Maps.filterValues(manifest.deployment(), store -> !store.isOrphaned() && !store.holdsEdits()));
+                Maps.filterValues(manifest.descriptions(), store -> !store.isOrphaned() && !store.holdsEdits()));
         if (used.values().stream().anyMatch(store -> store.partitioning().isEmpty())
                 || (used.isEmpty()
                         && !manifest.topics(Role.CHANGELOG, Role.REPARTITION).stream()

@@ -1,8 +1,6 @@
 package io.streamwright.savepoint;
 
 import io.streamwright.change.deploy.RecordedOperators;
-import io.streamwright.control.Deployment;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,9 +20,7 @@ final class UnemittedChanges {
     }
 
     void noteUnforwarded(StoreImage store) {
-        Set<String> derived = new RecordedOperators(
-                        new Deployment(store.manifest().deployment(), Map.of()))
-                .storesBehind(store.name());
+        Set<String> derived = new RecordedOperators(store.manifest().state()).storesBehind(store.name());
         if (!derived.isEmpty()) {
             warnings.add(
                     "stores " + derived + " keep what they have derived from the former rows of store " + store.name()

@@ -46,7 +46,7 @@ record HeldCheck(Party original, Party shadow) {
     /** A join without recorded outputs may choose any topic for each record. */
     private static long joinStoresBefore(String output, Party side, Deployment recorded) {
         Set<String> names = Set.of(output, new ShadowTopics(side.id()).copyOf(output));
-        return recorded.stores().values().stream()
+        return recorded.descriptions().values().stream()
                 .filter(store -> store.isOfStreamJoin() && !store.isOrphaned())
                 .filter(store -> store.outputs().isEmpty() || !Collections.disjoint(store.outputs(), names))
                 .count();

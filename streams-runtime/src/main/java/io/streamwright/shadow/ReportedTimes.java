@@ -39,7 +39,7 @@ final class ReportedTimes {
     private final SetMultimap<TopicPartition, String> reported = HashMultimap.create();
 
     ReportedTimes(String applicationId, Deployment recorded) {
-        this.stores = recorded.stores();
+        this.stores = recorded.descriptions();
         this.names = new ShadowTopics(applicationId);
         this.outputs = declared(recorded.topics().map(RecordedTopics::outputs).orElse(Set.of()));
     }

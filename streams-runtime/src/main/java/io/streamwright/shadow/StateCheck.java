@@ -14,10 +14,8 @@ import io.streamwright.change.input.PresentValue;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
-import io.streamwright.control.EditMarks;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
-import io.streamwright.control.StateGaps;
 import io.streamwright.task.input.LossMark;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Collections;
@@ -47,17 +45,17 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                 " before the shadow read them. Check it with compare, or start it from a new savepoint");
         ask(
                 check,
-                Sets.union(StateGaps.in(own.stores()).all(), unrecordedGaps()),
+                Sets.union(own.state().gaps().all(), unrecordedGaps()),
                 "the shadow may lack earlier records in ",
                 ": these began empty after their input did, or a deployment has warned about them. Give them the names that they have in the original and restore a new savepoint, or reset the whole shadow to the beginning of its inputs");
         ask(
                 check,
-                EditMarks.in(theirs.stores()).placesBeyond(EditMarks.in(own.stores())),
+                theirs.state().edits().placesBeyond(own.state().edits()),
                 "the shadow lacks the original's edits and erasures in ",
                 ". Start it from a new savepoint");
         ask(
                 check,
-                FormerInputs.lackedBy(own.stores(), theirs.stores()),
+                FormerInputs.lackedBy(own.descriptions(), theirs.descriptions()),
                 "the shadow may lack rows that the original's stores have from ",
                 ": the present inputs may no longer have those records. Start it from a new savepoint");
         askIfSavepointIsUndone(check);
@@ -73,7 +71,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
         if (unchecked.stream().anyMatch(this::mayDependOnStores)) {
             ask(
                     check,
-                    FormerInputs.adoptedBeyond(own.stores(), theirs.stores()),
+                    FormerInputs.adoptedBeyond(own.descriptions(), theirs.descriptions()),
                     "the shadow may lack rows of the original's stores ",
                     ": their past inputs are not on record, as with Kafka Streams or an earlier release. Check with compare that only the intended results differ. A new savepoint under this release avoids the question, but also carries over wrong rows");
         }
@@ -81,7 +79,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
 
     /** Warns about those stores, since a filter or join can hide their differences from a comparison. */
     Optional<String> warningOfAdoptedStores() {
-        return Optional.of(FormerInputs.adoptedBeyond(own.stores(), theirs.stores()))
+        return Optional.of(FormerInputs.adoptedBeyond(own.descriptions(), theirs.descriptions()))
                 .filter(stores -> !stores.isEmpty())
                 .map(
                         stores -> "the past inputs of the original's stores " + stores
@@ -92,7 +90,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
     private boolean mayDependOnStores(String output) {
         String copy = new ShadowTopics(shadow.id()).copyOf(output);
         return own.topics().filter(named -> named.outputs().contains(copy)).isEmpty()
-                || own.stores().values().stream()
+                || own.descriptions().values().stream()
                         .anyMatch(store -> store.isStore()
                                 ? !Collections.disjoint(store.outputs(), List.of(output, copy))
                                 : InputReaders.areNotedIn(store));
@@ -143,12 +141,12 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
     }
 
     private InputReaders readers() {
-        List<String> changelogs = own.stores().values().stream()
+        List<String> changelogs = own.descriptions().values().stream()
                 .map(StateDescription::topic)
                 .filter(topic -> topic.endsWith("-changelog"))
                 .toList();
-        return InputReaders.in(own.stores(), Map.of())
-                .withUndescribed(changelogs, own.stores(), record.inputs(), shadow.id());
+        return InputReaders.in(own.descriptions(), Map.of())
+                .withUndescribed(changelogs, own.descriptions(), record.inputs(), shadow.id());
     }
 
     private Set<String> partialInputs() {
@@ -206,7 +204,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
     /** Asks if a store depends on something that is read at its present value, unless that is known to be unchanged. */
     private void askAboutPresentValues(Preflight check) {
         for (PresentValue value : PresentValue.values()) {
-            Set<String> stores = Sets.union(value.storesIn(own.stores()), value.storesIn(theirs.stores()));
+            Set<String> stores = Sets.union(value.storesIn(own.descriptions()), value.storesIn(theirs.descriptions()));
             if (!stores.isEmpty()) {
                 check.ask(
                         "present-values", // nothing avoids it, so its answer must cover no other question
@@ -243,10 +241,8 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
             return Set.of();
         }
         return Sets.difference(
-                Maps.filterValues(
-                                own.stores(),
-                                store -> store.isStore() && !store.isOrphaned() && store.hasOwnChangelog())
+                Maps.filterValues(own.state().storesInUse(), StateDescription::hasOwnChangelog)
                         .keySet(),
-                theirs.stores().keySet());
+                theirs.descriptions().keySet());
     }
 }

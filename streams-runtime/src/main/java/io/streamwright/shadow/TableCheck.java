@@ -224,7 +224,7 @@ record TableCheck(
         if (table.isOutdated() || isFailingToCorrect(output)) {
             return Optional.of("a deployment or restore has changed its rows without writing them");
         }
-        Set<String> edited = EditMarks.in(own.stores()).placesBeyond(EditMarks.in(theirs.stores()));
+        Set<String> edited = own.state().edits().placesBeyond(theirs.state().edits());
         if (edited.contains(EditMarks.EVERYWHERE) || !Collections.disjoint(edited, table.stores())) {
             return Optional.of("the shadow's savepoint was edited");
         }
@@ -261,7 +261,7 @@ record TableCheck(
     }
 
     private Optional<List<Object>> wayTo(String output, Deployment side) {
-        Set<String> windows = side.stores().values().stream()
+        Set<String> windows = side.descriptions().values().stream()
                 .filter(store -> store.isOfWindowedAggregation()
                         && !store.isOrphaned()
                         && store.outputs().contains(output))

@@ -101,7 +101,7 @@ final class DeploymentImageTest {
         add("other", "junk");
         add(null, "junk");
 
-        assertThat(image().deployment().stores()).isEqualTo(Map.of("s", store));
+        assertThat(image().deployment().descriptions()).isEqualTo(Map.of("s", store));
         assertThat(image().deployment().changesTo(Deployment.EMPTY)).containsExactly(new Entry.Removal("s"));
     }
 
@@ -261,7 +261,7 @@ final class DeploymentImageTest {
 
     private static Object contentOf(DeploymentImage image, Keys.Section section) {
         return switch (section) {
-            case STORES -> image.deployment().stores();
+            case STORES -> image.deployment().state();
             case APPLICATION -> image.deployment().others();
             case REQUESTS ->
                 List.of(image.role(), image.retirement(), image.drain(), image.stageAt(0), image.hasWitness());

@@ -61,16 +61,16 @@ final class GraphPagesTest {
                 List.of(new OperatorGraph.Table(odd, TableOperator.Kind.JOIN, List.of(odd), Optional.of(odd))),
                 Set.of(odd));
 
-        assertThat(stored(Deployment.EMPTY.withGraph(graph)).graph()).contains(graph);
+        assertThat(stored(graph).graph()).contains(graph);
     }
 
     @Test
     void largeGraph_hasSmallPagesThatASmallerOneRemoves() {
-        Deployment large = stored(Deployment.EMPTY.withGraph(chain(20_000, "a")));
+        RecordedState large = stored(chain(20_000, "a"));
 
         assertThat(large.graph()).contains(chain(20_000, "a"));
-        assertThat(large.stores().values()).hasSizeGreaterThan(10).allMatch(page -> page.toBytes().length < 33_000);
-        assertThat(large.withGraph(chain(1, "a")).stores()).hasSize(1);
+        assertThat(large.toEntries().values()).hasSizeGreaterThan(10).allMatch(page -> page.toBytes().length < 33_000);
+        assertThat(large.withGraph(Optional.of(chain(1, "a"))).toEntries()).hasSize(1);
     }
 
     @Test
@@ -105,8 +105,11 @@ final class GraphPagesTest {
                 Set.of());
     }
 
-    private static Deployment stored(Deployment deployment) {
-        return Deployment.EMPTY.with(Lists.transform(
-                Deployment.EMPTY.changesTo(deployment), entry -> Entry.decode(entry.key(), entry.value())));
+    private static RecordedState stored(OperatorGraph graph) {
+        Deployment deployment = Deployment.EMPTY.withState(RecordedState.EMPTY.withGraph(Optional.of(graph)));
+        return Deployment.EMPTY
+                .with(Lists.transform(
+                        Deployment.EMPTY.changesTo(deployment), entry -> Entry.decode(entry.key(), entry.value())))
+                .state();
     }
 }

@@ -110,7 +110,8 @@ class ReleasedHistoryTest {
 
         assertThat(History.of(log, ID).id()).isEqualTo(id);
         assertThat(entries()).containsSequence(before);
-        assertThat(new DeploymentTopic(log, ID).read().deployment().stores()).isEmpty();
+        assertThat(new DeploymentTopic(log, ID).read().deployment().descriptions())
+                .isEmpty();
         assertThat(statuses()).containsOnly(VOID);
     }
 

@@ -322,9 +322,12 @@ final class ReplayAfterChangeTest {
         warnings.clear();
         assertThat(replay()).isOne();
         assertThat(warnings).noneMatch(warning -> warning.contains("earlier release"));
-        EditMarks marks = EditMarks.in(
-                new DeploymentTopic(harness.log(), "app").read().deployment().stores());
-        assertThat(marks.placesBeyond(EditMarks.in(Map.of())))
+        EditMarks marks = new DeploymentTopic(harness.log(), "app")
+                .read()
+                .deployment()
+                .state()
+                .edits();
+        assertThat(marks.placesBeyond(EditMarks.NONE))
                 .as("the edits that a switch asks about")
                 .isEmpty();
     }

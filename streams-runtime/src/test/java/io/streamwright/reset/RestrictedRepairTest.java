@@ -517,7 +517,7 @@ final class RestrictedRepairTest {
             writer.begin();
             var topic = new DeploymentTopic(harness.log(), "app");
             Deployment recorded = topic.read().deployment();
-            topic.append(writer, recorded.changesTo(new Deployment(recorded.stores(), Map.of())));
+            topic.append(writer, recorded.changesTo(Deployment.EMPTY.withState(recorded.state())));
             ApplicationLog.commit(writer);
         }
     }

@@ -67,7 +67,7 @@ final class PartitionerSettingsTest {
         assertThat(new DeploymentTopic(harness.log(), "app")
                         .read()
                         .deployment()
-                        .stores()
+                        .descriptions()
                         .get("counts")
                         .partitioning())
                 .as("a rescale must ask for the partitioner")

@@ -3,6 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.CommandTime;
 import io.streamwright.change.deploy.RecordedKinds;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.topology.RowKind;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Creates a savepoint on a manual clock. */
@@ -23,12 +25,13 @@ public final class SimulatedSavepoint {
 
     /** Returns a savepoint as release c84da666 wrote it: without source rows, and without the newer notes on its stores. */
     public static Savepoint ofEarlierRelease(Savepoint savepoint) {
-        Manifest manifest = savepoint.manifest.withSourceRows(Map.of());
-        for (Map.Entry<String, StateDescription> store :
-                savepoint.manifest.deployment().entrySet()) {
-            manifest = manifest.with(store.getKey(), ofEarlierRelease(store.getValue()));
-        }
-        return new Savepoint(savepoint.directory(), manifest);
+        return new Savepoint(
+                savepoint.directory(),
+                savepoint.manifest.withSourceRows(Map.of()).with(ofEarlierRelease(savepoint.manifest.state())));
+    }
+
+    public static RecordedState ofEarlierRelease(RecordedState state) {
+        return state.withEach(SimulatedSavepoint::ofEarlierRelease).withGraph(Optional.empty());
     }
 
     public static StateDescription ofEarlierRelease(StateDescription store) {
@@ -42,7 +45,8 @@ public final class SimulatedSavepoint {
         Set<RowKind> kinds = EnumSet.noneOf(RowKind.class);
         Set<String> changelogs = topicsWithRows(savepoint, SavedTopic.Role.CHANGELOG);
         Maps.filterValues(
-                        savepoint.manifest.deployment(), store -> store.isStore() && changelogs.contains(store.topic()))
+                        savepoint.manifest.descriptions(),
+                        store -> store.isStore() && changelogs.contains(store.topic()))
                 .forEach((name, store) -> kinds.add(RecordedKinds.of(name, store, List.of())));
         return kinds;
     }

@@ -176,7 +176,7 @@ final class FormerInputsTest extends SwitchFixture {
                         original.cluster().connect("reader"), "app")
                 .read()
                 .deployment()
-                .stores();
+                .descriptions();
         assertThat(FormerInputs.adoptedBeyond(stores, stores)).isEmpty();
 
         assertThat(FormerInputs.adoptedBeyond(

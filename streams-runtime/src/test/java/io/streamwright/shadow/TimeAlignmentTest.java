@@ -3,6 +3,7 @@ package io.streamwright.shadow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.control.Deployment;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.task.time.OperatorTime;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class TimeAlignmentTest {
     private static ReportedTimes side(long windowMs, long bufferMs, long newestOfBufferMs) {
         Map<String, StateDescription> stores = Map.of(
                 "window", StateDescription.ofNewStore("window"), "buffer", StateDescription.ofNewStore("buffer"));
-        var side = new ReportedTimes("app", new Deployment(stores, Map.of()));
+        var side = new ReportedTimes("app", Deployment.EMPTY.withState(RecordedState.EMPTY.withDescriptions(stores)));
         side.times.put("window", 0, new OperatorTime(windowMs, windowMs, 1, 0, UNKNOWN, UNKNOWN));
         side.times.put("buffer", 0, new OperatorTime(bufferMs, newestOfBufferMs, 2, 1, UNKNOWN, UNKNOWN));
         return side;

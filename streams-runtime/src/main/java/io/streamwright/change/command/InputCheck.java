@@ -175,7 +175,7 @@ public final class InputCheck {
 
     /** Returns warnings about the records that the present stores miss if they start empty at some offsets. */
     public List<String> checkWhole(Map<TopicPartition, Long> starts) {
-        Map<String, StateDescription> stores = inventory.deployment().stores();
+        Map<String, StateDescription> stores = inventory.deployment().descriptions();
         InputReaders readers = InputReaders.in(stores, Map.of())
                 .withUndescribed(
                         Sets.filter(inventory.stateTopics(), topic -> topic.endsWith("-changelog")),
@@ -190,7 +190,7 @@ public final class InputCheck {
 
     /** Returns a warning for each store that would load records which the stores behind it never get, if those start empty at some offsets. */
     public List<String> checkLoaded(Map<TopicPartition, Long> starts) {
-        Map<String, StateDescription> stores = inventory.deployment().stores();
+        Map<String, StateDescription> stores = inventory.deployment().descriptions();
         InputReaders readers = InputReaders.in(stores, Map.of());
         List<String> warnings = new ArrayList<>();
         for (String name : new TreeSet<>(stores.keySet())) {
@@ -246,7 +246,7 @@ public final class InputCheck {
     }
 
     private Stream<StateDescription> stores() {
-        return inventory.deployment().stores().values().stream().filter(store -> !store.isOrphaned());
+        return inventory.deployment().descriptions().values().stream().filter(store -> !store.isOrphaned());
     }
 
     /** Records of another partitioner count as misplaced, since nothing shows that they are not. */
@@ -254,7 +254,7 @@ public final class InputCheck {
         Map<TopicPartition, Long> ends =
                 application.log().topics().stableOffsets(application.partitionsOf(Set.of(grown.topic())));
         int windowBytes = Partitioning.windowBytesOf(
-                grown.topic(), inventory.deployment().stores().values());
+                grown.topic(), inventory.deployment().descriptions().values());
         return IntStream.range(0, grown.endOffsets().size())
                 .mapToObj(number -> new TopicPartition(grown.topic(), number))
                 .anyMatch(partition -> hasRecord(

@@ -54,7 +54,8 @@ public record Inventory(
         Set<String> listed = application.log().topics().names();
         Map<TopicPartition, OffsetAndMetadata> offsets =
                 Map.copyOf(Maps.filterKeys(application.offsets(), partition -> listed.contains(partition.topic())));
-        RecordedTopics ofStores = RecordedTopics.derivedFrom(deployment.stores().values());
+        RecordedTopics ofStores =
+                RecordedTopics.derivedFrom(deployment.descriptions().values());
         RecordedTopics recorded = deployment
                 .topics()
                 .or(() -> beforeReset(application, image, offsets))

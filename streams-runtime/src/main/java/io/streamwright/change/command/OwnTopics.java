@@ -61,9 +61,9 @@ public record OwnTopics(
         boolean hasRun = !consumed.isEmpty()
                 || recorded.isComplete()
                 || !recorded.internal().isEmpty()
-                || !deployment.stores().isEmpty();
+                || !deployment.state().isEmpty();
         boolean listsChangelogs = recorded.isComplete()
-                || deployment.stores().values().stream().anyMatch(StateDescription::hasOwnChangelog);
+                || deployment.descriptions().values().stream().anyMatch(StateDescription::hasOwnChangelog);
         var found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
         for (String topic : Sets.difference(others.topics, Sets.union(inputs, recorded.inputs()))) {
             boolean isChangelog = topic.endsWith("-changelog");
@@ -157,7 +157,7 @@ public record OwnTopics(
                 return RecordedTopics.derivedFrom(new DeploymentTopic(log, id)
                         .read()
                         .deployment()
-                        .stores()
+                        .descriptions()
                         .values());
             } catch (AuthorizationException refused) {
                 return RecordedTopics.derivedFrom(List.of()); // the longest id decides

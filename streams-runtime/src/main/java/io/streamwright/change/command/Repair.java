@@ -169,7 +169,7 @@ public final class Repair {
         boolean mayHaveHadTables = before.mark().isPresent()
                 || before.stateTopics().stream().anyMatch(topic -> topic.endsWith("-changelog"));
         if (mayHaveHadTables
-                && before.deployment().stores().isEmpty()
+                && before.deployment().state().isEmpty()
                 && before.deployment().outputs().isEmpty()) {
             warnings.add("WARNING: no output is corrected, since application " + application.id()
                     + " has not recorded its tables."
@@ -186,10 +186,8 @@ public final class Repair {
     /** Returns a warning for each persistent store without a changelog. Only its instances' disks have its rows. */
     private List<String> warningsOfLocalStores() {
         return Maps.filterValues(
-                        before.deployment().stores(),
-                        store -> store.isStore()
-                                && !store.isOrphaned()
-                                && store.topic().isEmpty())
+                        before.deployment().state().storesInUse(),
+                        store -> store.topic().isEmpty())
                 .keySet()
                 .stream()
                 .sorted()
@@ -201,7 +199,7 @@ public final class Repair {
 
     /** A local copy is checked by its offset in the source topic, which does not show that records were read again with another result. */
     private List<String> warningsOfSkips() {
-        Set<String> stores = before.deployment().stores().keySet();
+        Set<String> stores = before.deployment().descriptions().keySet();
         return before.offsets().entrySet().stream()
                 .flatMap(input -> SkippedOffsets.storesWithSkipsAt(
                         input.getKey(),

@@ -9,11 +9,13 @@ import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.input.PresentValue;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.EditMarks;
 import io.streamwright.control.Fill;
+import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.RecordedFill;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
+import io.streamwright.control.StateGaps;
 import io.streamwright.store.RowEdits;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Map;
@@ -47,7 +49,7 @@ record Comparison(
         Map<String, StoreOperator> operators = describeOperators(graph);
         Map<String, StateDescription> described =
                 new TreeMap<>(Maps.transformValues(operators, EarlierReleases::describe));
-        var matching = new Matching(new RecordedOperators(recorded), graph, operators, unrecorded(described));
+        var matching = new Matching(new RecordedOperators(recorded.state()), graph, operators, unrecorded(described));
         var fillCheck = new FillCheck(declared, facts, matching);
         Optional<RecordedFill> planned = fillCheck.plan(described, nowMs, report);
         Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
@@ -70,14 +72,14 @@ record Comparison(
                 .check(
                         Set.copyOf(Collections2.transform(edits.values(), StateDescription::topic)),
                         topic -> fillCheck.mayAbandon(topic, fill));
-        addHistory(after, fill, impairedBefore);
-
-        Deployment next = planned.map(recorded.withStores(after)::withFill).orElseGet(() -> recorded.withStores(after));
+        Deployment next =
+                recorded.withState(withHistory(after, fill, impairedBefore).withFill(planned));
+        Optional<OperatorGraph> graphNow = Optional.of(declared.graph());
         // The rows that a mend has sent so far may be those of other operators.
-        boolean hasSameGraph = recorded.withGraph(declared.graph()).equals(recorded);
+        boolean hasSameGraph = recorded.state().graph().equals(graphNow);
         return needsRecord(next)
                 ? withOutputs(hasSameGraph ? next : next.withoutMend(), matching)
-                        .withGraph(declared.graph())
+                        .withState(next.state().withGraph(graphNow))
                         .withTopics(written.ignoringPartitioner(declared.mustKeepHash(recorded)))
                 : next;
     }
@@ -99,7 +101,7 @@ record Comparison(
                 described,
                 store -> !facts.before().containsKey(store.getKey())
                         && !facts.missingChangelogs().contains(store.getValue().topic()));
-        if (facts.before().isEmpty()) {
+        if (facts.recorded().isEmpty()) {
             return candidates.keySet();
         }
         Set<String> written = facts.written(
@@ -109,9 +111,7 @@ record Comparison(
     }
 
     private void checkPendingWork(Map<String, StateDescription> now, Matching matching) {
-        Map<String, StateDescription> used =
-                Maps.filterValues(facts.before(), old -> old.isStore() && !old.isOrphaned());
-        used.forEach((name, old) -> {
+        facts.recorded().storesInUse().forEach((name, old) -> {
             if (!report.accepts(Kind.PENDING, name)
                     && old.hasOwnChangelog()
                     && facts.existing().contains(old.topic())) {
@@ -134,29 +134,30 @@ record Comparison(
     }
 
     /** Adds what replays and switches must know about the past of the state. */
-    private void addHistory(Map<String, StateDescription> after, Fill fill, Set<String> impairedBefore) {
-        Map<String, StateDescription> before = facts.before();
-        after.putAll(Maps.filterKeys(before, EditMarks.NAME::equals));
-        if (InputReaders.areOfEarlierRelease(before)) {
-            after.put(EditMarks.NAME, EditMarks.in(before).afterEarlierRelease(nowMs));
-        }
+    private RecordedState withHistory(Map<String, StateDescription> after, Fill fill, Set<String> impairedBefore) {
+        RecordedState before = facts.recorded();
         // A shadow's rows may stem from its earlier versions, or from the original's savepoint.
         PresentValue.addTo(
                 after,
-                writesCopies() ? before : Map.of(),
+                writesCopies() ? before.descriptions() : Map.of(),
                 declared.topology(),
                 declared.layout(),
                 declared.applicationId());
-        if (writesCopies()) {
-            new GapCheck(declared, facts, after, fill, report)
-                    .find(impairedBefore)
-                    .addTo(after);
-        }
+        return RecordedState.EMPTY
+                .withDescriptions(after)
+                .withEdits(
+                        InputReaders.areOfEarlierRelease(before.descriptions())
+                                ? before.edits().afterEarlierRelease(nowMs)
+                                : before.edits())
+                .withGaps(
+                        writesCopies()
+                                ? new GapCheck(declared, facts, after, fill, report).find(impairedBefore)
+                                : StateGaps.NONE);
     }
 
     private boolean needsRecord(Deployment next) {
         return declared.topics().isNeeded()
-                || !next.stores().isEmpty()
+                || !next.state().isEmpty()
                 || !outputs.isEmpty() // an output keeps the rows of a table without a store too
                 || next.topics().isPresent()
                 || writesCopies();

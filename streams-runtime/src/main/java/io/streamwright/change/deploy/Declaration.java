@@ -46,7 +46,7 @@ record Declaration(
     boolean mustKeepHash(Deployment recorded) {
         return !accepted.entries().contains("partitioner.class")
                 && recorded.topics().map(RecordedTopics::ignoresPartitioner).orElse(true)
-                && recorded.stores().values().stream().anyMatch(store -> !store.isOrphaned())
+                && recorded.descriptions().values().stream().anyMatch(store -> !store.isOrphaned())
                 && layout.inputPartitions(part -> !part.stores().isEmpty()).keySet().stream()
                         .anyMatch(input -> topics.internal().containsKey(input) || topics.mayWrite(input));
     }

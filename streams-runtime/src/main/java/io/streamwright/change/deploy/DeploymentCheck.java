@@ -139,10 +139,10 @@ public final class DeploymentCheck {
         impaired = decision.report().impaired();
         needsRecording = mayBeOutdated || decision.hasChanges();
         follow(decision.after().fill());
-        fills.recorded(decision.after().stores());
+        fills.recorded(decision.after().state());
         plannedCorrections = decision.after().corrections();
         corrections.follow(needsRecording ? Entry.Corrections.NONE : plannedCorrections);
-        editedStores = decision.after().editedStores();
+        editedStores = decision.after().state().editedStores();
         formerTopics = topicsOnlyOf(decision.before());
         ignoresPartitioner = OutputPartitioner.isCustom(config) && declared.mustKeepHash(decision.before());
         if (ignoresPartitioner) {
@@ -156,8 +156,10 @@ public final class DeploymentCheck {
     }
 
     private Set<String> topicsOnlyOf(Deployment before) {
-        Set<String> former = new HashSet<>(
-                RecordedTopics.derivedFrom(before.stores().values()).internal().keySet());
+        Set<String> former =
+                new HashSet<>(RecordedTopics.derivedFrom(before.descriptions().values())
+                        .internal()
+                        .keySet());
         before.topics()
                 .ifPresent(
                         recorded -> former.addAll(Sets.union(recorded.internal().keySet(), recorded.outputs())));
@@ -232,13 +234,13 @@ public final class DeploymentCheck {
                 writer.replace(decision.before(), decision.after());
             }
             follow(decision.after().fill());
-            fills.recorded(decision.after().stores());
+            fills.recorded(decision.after().state());
             corrections.follow(decision.after().corrections());
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
             }
-            fills.recorded(image.deployment().stores());
+            fills.recorded(image.deployment().state());
             Set<String> unfilled = fills.plan().fill().targets();
             if (!unfilled.isEmpty()) {
                 LOG.warn(

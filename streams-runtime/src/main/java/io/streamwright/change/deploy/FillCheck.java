@@ -56,10 +56,10 @@ final class FillCheck {
 
         Optional<RecordedFill> next = choose(now, nowMs, report);
         Set<String> earlier = Sets.difference(
-                RecordedFill.in(before).map(RecordedFill::incomplete).orElse(Set.of()),
+                facts.recorded().fill().map(RecordedFill::incomplete).orElse(Set.of()),
                 next.map(RecordedFill::fill).orElse(Fill.NONE).targets());
         Set<String> awaited = new LookupWait(topology, applicationId, earlier).isOver() ? Set.of() : earlier;
-        Set<String> racing = Stream.concat(next.stream(), RecordedFill.in(before).stream())
+        Set<String> racing = Stream.concat(next.stream(), facts.recorded().fill().stream())
                 .flatMap(fill -> fill.quiet().stream())
                 .filter(store -> topology.tables()
                         .ofStore(store)
@@ -75,7 +75,7 @@ final class FillCheck {
     private Optional<RecordedFill> choose(Map<String, StateDescription> now, long nowMs, DeploymentReport report) {
 
         Optional<RecordedFill> unfinished =
-                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, facts.existing()));
+                facts.recorded().fill().filter(recorded -> !offsets().isFinished(recorded, facts.existing()));
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
         for (String store : Sets.intersection(former.targets(), now.keySet())) {
             if (topology.tables()
@@ -178,11 +178,11 @@ final class FillCheck {
                     .flatMap(table -> table.store().stream())
                     .anyMatch(withRows::contains);
             boolean isNew = store.topic().isEmpty()
-                    ? !before.isEmpty() || consumed.isEmpty()
+                    ? !facts.recorded().isEmpty() || consumed.isEmpty()
                     : facts.missingChangelogs().contains(store.topic()) || !feedsRows;
             (isNew ? added : doubtful).add(name);
         });
-        return new StoreChanges(before, now, added, doubtful, consumed, facts.existing());
+        return new StoreChanges(facts.recorded(), now, added, doubtful, consumed, facts.existing());
     }
 
     private Map<TopicPartition, Long> unreadEnds(List<String> names) {

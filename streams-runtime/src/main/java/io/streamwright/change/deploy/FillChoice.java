@@ -319,7 +319,8 @@ final class FillChoice {
                 .anyMatch(former -> former.derivation()
                         .map(its -> its.kinds().equals(now.kinds())
                                 && !(haveOtherTables(its, now) && Collections.disjoint(former.outputs(), outputs)))
-                        .orElseGet(() -> EarlierReleases.mayLackDerivations(changes.before())));
+                        .orElseGet(() -> EarlierReleases.mayLackDerivations(
+                                changes.before().descriptions())));
     }
 
     /** Returns whether this deployment removes a named store of a derived table that had just the outputs of another. */

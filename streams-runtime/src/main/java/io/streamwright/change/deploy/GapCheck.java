@@ -29,7 +29,7 @@ record GapCheck(
     /** Takes what the start has found impaired before it created its topics, which hide some of those findings. */
     StateGaps find(Set<String> impairedBefore) {
         Set<String> impaired = Sets.union(impairedBefore, report.impaired());
-        StateGaps former = StateGaps.in(facts.before());
+        StateGaps former = facts.recorded().gaps();
         Set<String> stores = declared.topology().stores().keySet();
         Set<String> gaps = new HashSet<>(Sets.intersection(stores, Sets.union(former.stores(), impaired)));
         var flow = new Flow(declared.topology());
@@ -78,7 +78,7 @@ record GapCheck(
      */
     private boolean isOlder(String changelog) {
         return facts.before().containsKey(StateDescription.nameOfTopic(declared.applicationId(), changelog))
-                || (facts.before().isEmpty()
+                || (facts.recorded().isEmpty()
                         && !facts.written(List.of(changelog)).isEmpty());
     }
 }

@@ -8,6 +8,7 @@ import com.google.common.collect.Streams;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.StateDescription;
@@ -65,7 +66,7 @@ final class LogFacts {
         this.committed = Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
         Supplier<Set<String>> listed = Suppliers.memoize(topics::names);
         RepairMark.refuseStart(committed, listed, applicationId, image.deployment());
-        this.existing = existingTopics(topics, listed.get(), image.deployment().stores());
+        this.existing = existingTopics(topics, listed.get(), image.deployment().descriptions());
         List<String> ofStores =
                 declared.stores().values().stream().map(DeclaredStore::topic).toList();
         this.missingChangelogs = new HashSet<>(missingEarlier);
@@ -112,7 +113,11 @@ final class LogFacts {
 
     /** Returns the recorded descriptions. */
     Map<String, StateDescription> before() {
-        return image.deployment().stores();
+        return recorded().descriptions();
+    }
+
+    RecordedState recorded() {
+        return image.deployment().state();
     }
 
     Map<TopicPartition, OffsetAndMetadata> committed() {

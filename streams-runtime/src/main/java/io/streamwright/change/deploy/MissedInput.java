@@ -51,10 +51,8 @@ record MissedInput(Declaration declared, LogFacts facts) {
                 .get(STOPPED_AT)
                 .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
                 // An earlier release has noted no offsets.
-                .orElseGet(() -> facts.before().values().stream()
-                        .anyMatch(other -> other.isStore()
-                                && !other.isOrphaned()
-                                && other.sources().contains(topic)));
+                .orElseGet(() -> facts.recorded().storesInUse().values().stream()
+                        .anyMatch(other -> other.sources().contains(topic)));
     }
 
     /** Leaves out the inputs of the joins that only look a table up. */

@@ -150,7 +150,7 @@ final class OutputCheck {
                 || before.corrections().outputs().contains(name)
                 || isBehindUnfinishedStore(output)
                 || output.stores().stream()
-                        .anyMatch(store -> isInUse(next.stores().get(store)));
+                        .anyMatch(store -> isInUse(next.descriptions().get(store)));
     }
 
     /** Until its fill ends, a store that only materializes an operator lacks rows that the output has. */
@@ -200,17 +200,18 @@ final class OutputCheck {
                         .filter(topics ->
                                 topics.isComplete() && !topics.outputs().contains(name))
                         .isPresent()
-                && before.stores().values().stream()
+                && before.descriptions().values().stream()
                         .noneMatch(store -> store.outputs().contains(name));
         if (isNew) {
             return Optional.empty();
         }
         Map<String, StateDescription> writers = Maps.filterValues(
-                before.stores(), store -> isInUse(store) && store.outputs().contains(name));
-        Set<String> removed = new TreeSet<>(
-                Sets.filter(writers.keySet(), store -> !isInUse(next.stores().get(store))));
-        Set<String> added =
-                Sets.filter(now.stores(), store -> !isInUse(before.stores().get(store)));
+                before.descriptions(),
+                store -> isInUse(store) && store.outputs().contains(name));
+        Set<String> removed = new TreeSet<>(Sets.filter(
+                writers.keySet(), store -> !isInUse(next.descriptions().get(store))));
+        Set<String> added = Sets.filter(
+                now.stores(), store -> !isInUse(before.descriptions().get(store)));
         if (removed.isEmpty() || added.isEmpty()) {
             // A restore under a new id leaves no outputs recorded either, but has named those of its stores.
             boolean isUntold = writers.isEmpty() ? hasConsumedInput(path) : InputReaders.areOfEarlierRelease(writers);
@@ -270,7 +271,7 @@ final class OutputCheck {
         if (!former.isWritten()
                 && (former.isOutdated()
                         || !Sets.difference(fill.targets(), fill.quiet()).containsAll(now.stores())
-                        || !before.stores().keySet().containsAll(former.stores()))) {
+                        || !before.descriptions().keySet().containsAll(former.stores()))) {
             outdate(name); // the application has run without it
         }
         if (isFilled(path) || !unsent.isEmpty()) {
@@ -305,7 +306,7 @@ final class OutputCheck {
         boolean isRouted = output.obstacle().equals(Optional.of(TableOutput.Obstacle.ROUTED));
         return Sets.filter(
                 deployment.fill().map(RecordedFill::fill).orElse(Fill.NONE).targets(), target -> {
-                    StateDescription store = deployment.stores().get(target);
+                    StateDescription store = deployment.descriptions().get(target);
                     return store == null
                             ? isRouted || Fill.outputsIn(target).contains(name)
                             : output.stores().contains(target)
@@ -314,8 +315,8 @@ final class OutputCheck {
     }
 
     private boolean hasAnotherKeySerde(String store) {
-        StateDescription old = before.stores().get(store);
-        StateDescription present = next.stores().get(store);
+        StateDescription old = before.descriptions().get(store);
+        StateDescription present = next.descriptions().get(store);
         return old != null && present != null && !KeyLayout.of(present).mayHaveSerdeOf(KeyLayout.of(old));
     }
 
@@ -337,7 +338,7 @@ final class OutputCheck {
                                 !other.equals(table) && flow.from(table.node()).contains(other.node())))
                 .flatMap(table -> table.store().stream())
                 .filter(Sets.difference(fill.targets(), fill.quiet())::contains)
-                .anyMatch(store -> !isInUse(before.stores().get(store)) || isClearedQuietly(store));
+                .anyMatch(store -> !isInUse(before.descriptions().get(store)) || isClearedQuietly(store));
     }
 
     /** Subscriptions are no rows, so clearing them retracts nothing. */
@@ -360,14 +361,14 @@ final class OutputCheck {
             outdate(name);
         }
         // A restore has noted the keys of a store that the record lacks.
-        Maps.filterKeys(before.stores(), replaced::contains).forEach((store, old) -> {
+        Maps.filterKeys(before.descriptions(), replaced::contains).forEach((store, old) -> {
             if (!facts.existing().contains(old.topic())) {
                 outdate(name);
             } else if (canTakeKeys(name, path, store, KeyLayout.of(old))) {
                 add(Correction.Kind.REPLACED, store, old, name, followedEnds(old, former));
             }
         });
-        Maps.filterKeys(next.stores(), unsent::contains).forEach((store, quiet) -> {
+        Maps.filterKeys(next.descriptions(), unsent::contains).forEach((store, quiet) -> {
             if (canTakeKeys(name, path, store, KeyLayout.of(quiet))) {
                 add(Correction.Kind.UNSENT, store, quiet, name, Map.of());
             }
@@ -406,19 +407,19 @@ final class OutputCheck {
     private boolean canTakeKeys(String name, OutputPath path, String store, KeyLayout layout) {
         boolean isOwn = path.stores().contains(store) || path.buffers().contains(store);
         boolean isKept =
-                isOwn && path.stores().stream().map(before.stores()::get).allMatch(OutputCheck::isInUse);
+                isOwn && path.stores().stream().map(before.descriptions()::get).allMatch(OutputCheck::isInUse);
         boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
                 && path.obstacle().isEmpty()
                 && canTellOwnRows(name, path, store)
                 && (isOwn ? Set.of(store) : path.stores())
                         .stream()
-                                .map(next.stores()::get)
+                                .map(next.descriptions()::get)
                                 .allMatch(present ->
                                         present != null && KeyLayout.of(present).takesKeysOf(layout))
                 && (isOwn
                         || path.stores().stream()
-                                .map(present -> KeyLayout.of(
-                                        Objects.requireNonNull(next.stores().get(present))))
+                                .map(present -> KeyLayout.of(Objects.requireNonNull(
+                                        next.descriptions().get(present))))
                                 .anyMatch(layout::mayHaveSerdeOf))
                 && (isKept || tablesBefore(path).noneMatch(this::lacksEarlierRows));
         if (!canTake) {
@@ -439,10 +440,10 @@ final class OutputCheck {
         TableOutput now = descriptions.of(path);
         return former.steps().equals(now.steps())
                 && (former.stores().equals(now.stores()) || former.operators().equals(now.operators()))
-                && Stream.ofNullable(before.stores().get(store))
+                && Stream.ofNullable(before.descriptions().get(store))
                         .map(OutputCheck::valueTypeOf)
                         .allMatch(type -> path.stores().stream()
-                                .map(next.stores()::get)
+                                .map(next.descriptions()::get)
                                 .anyMatch(present ->
                                         present != null && valueTypeOf(present).equals(type)));
     }
@@ -455,10 +456,10 @@ final class OutputCheck {
         return !table.isDerived()
                 && table.store()
                         .filter(name -> {
-                            StateDescription store = next.stores().get(name);
+                            StateDescription store = next.descriptions().get(name);
                             return store == null
                                     || store.isOfWindowedAggregation()
-                                    || (!isInUse(before.stores().get(name))
+                                    || (!isInUse(before.descriptions().get(name))
                                             && !store.inputs().containsKey(store.topic()));
                         })
                         .isPresent();
@@ -472,9 +473,9 @@ final class OutputCheck {
 
     /** Returns whether each store that is new to an output only stands at another place on its way, or is read from the same topic. */
     private boolean hasSameRows(TableOutput former, TableOutput now) {
-        Map<String, StateDescription> old = Maps.filterKeys(before.stores(), former.stores()::contains);
+        Map<String, StateDescription> old = Maps.filterKeys(before.descriptions(), former.stores()::contains);
         return former.stores().isEmpty()
-                || Maps.filterKeys(next.stores(), Sets.difference(now.stores(), former.stores())::contains)
+                || Maps.filterKeys(next.descriptions(), Sets.difference(now.stores(), former.stores())::contains)
                         .entrySet()
                         .stream()
                         .allMatch(added -> fill.quiet().contains(added.getKey())
@@ -490,7 +491,7 @@ final class OutputCheck {
     private boolean isRestoredInstead(TableOutput former, TableOutput now) {
         return former.obstacle().isEmpty()
                 && former.stores().stream()
-                        .noneMatch(store -> isInUse(before.stores().get(store)))
+                        .noneMatch(store -> isInUse(before.descriptions().get(store)))
                 && now.stores().stream()
                         .allMatch(store -> before.corrections().all().stream()
                                 .anyMatch(owed ->
@@ -502,7 +503,8 @@ final class OutputCheck {
                 && tablesBefore(path)
                         .anyMatch(table -> table.kind() == TableOperator.Kind.SOURCE
                                 || table.store()
-                                        .map(store -> isInUse(before.stores().get(store)))
+                                        .map(store ->
+                                                isInUse(before.descriptions().get(store)))
                                         .orElse(!table.isDerived()));
     }
 

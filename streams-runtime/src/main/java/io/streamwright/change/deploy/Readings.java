@@ -3,7 +3,6 @@ package io.streamwright.change.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.streamwright.control.DeploymentWriter;
@@ -116,7 +115,7 @@ public final class Readings {
         try {
             deployment.updateIfNeeded(recorded -> recorded.mark().isPresent()
                     ? recorded
-                    : recorded.withStores(Maps.transformValues(recorded.stores(), store -> addTo(store, store))));
+                    : recorded.withState(recorded.state().withEach(store -> addTo(store, store))));
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.info("how the serdes read their rows is not recorded yet: {}", failure.toString());
             synchronized (this) {

@@ -3,8 +3,7 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.control.Deployment;
-import io.streamwright.control.StateDescription;
+import io.streamwright.control.RecordedState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,10 +14,10 @@ public final class RecordedOperators {
     private final Optional<GraphAnalysis> graph;
     private final Map<String, StoreOperator> all;
 
-    public RecordedOperators(Deployment recorded) {
+    public RecordedOperators(RecordedState recorded) {
         this.graph = recorded.graph().map(GraphAnalysis::new);
         this.all = ImmutableMap.copyOf(Maps.transformEntries(
-                Maps.filterValues(recorded.stores(), StateDescription::isStore),
+                recorded.stores(),
                 (store, record) -> graph.filter(known -> known.hasStore(store) && !record.isOrphaned())
                         .map(known -> known.operatorOf(store, record))
                         .orElseGet(() -> EarlierReleases.operatorOf(store, record))));

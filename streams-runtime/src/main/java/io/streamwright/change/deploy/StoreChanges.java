@@ -2,6 +2,7 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import java.util.Collections;
 import java.util.List;
@@ -13,14 +14,13 @@ import java.util.Set;
 /**
  * Which stores a deployment keeps, adds and removes. A store that is neither kept nor new returns.
  *
- * @param before the recorded stores
  * @param now those of the starting topology whose rows survive a restart
  * @param added those without a record or rows in a changelog
  * @param doubtful such stores that count as kept, because the application may have run with them and without a record
  * @param consumed the source nodes with a committed offset above 0, and their topics
  */
 record StoreChanges(
-        Map<String, StateDescription> before,
+        RecordedState before,
         Map<String, StateDescription> now,
         Set<String> added,
         Set<String> doubtful,
@@ -42,7 +42,7 @@ record StoreChanges(
     }
 
     boolean isAddedOrRemoved(String store) {
-        return isDescribed(store) ? !isKept(store) : before.containsKey(store);
+        return isDescribed(store) ? !isKept(store) : before.descriptions().containsKey(store);
     }
 
     /** Returns whether a store may have rows when its task opens, also from a source topic that restores it. */
@@ -73,9 +73,7 @@ record StoreChanges(
     /** Returns whether they are known to have reached none of some topics. Records without a partitioning may lack the outputs. */
     boolean reachedNoneOf(String store, List<String> outputs) {
         if (isNew(store) && mayHaveRows(store)) { // from its source topic, perhaps in place of another store
-            return !before.isEmpty()
-                    && Maps.filterValues(before, StateDescription::isStore).keySet().stream()
-                            .allMatch(old -> reachedNoneOf(old, outputs));
+            return !before.isEmpty() && before.stores().keySet().stream().allMatch(old -> reachedNoneOf(old, outputs));
         }
         return recorded(store)
                 .filter(old -> old.partitioning().isPresent() && Collections.disjoint(old.outputs(), outputs))
@@ -89,14 +87,10 @@ record StoreChanges(
     }
 
     private Map<String, StateDescription> removed() {
-        return Maps.filterEntries(
-                before,
-                old -> !isDescribed(old.getKey())
-                        && old.getValue().isStore()
-                        && !old.getValue().isOrphaned());
+        return Maps.filterKeys(before.storesInUse(), store -> !isDescribed(store));
     }
 
     private Optional<StateDescription> recorded(String store) {
-        return Optional.ofNullable(before.get(store));
+        return Optional.ofNullable(before.descriptions().get(store));
     }
 }

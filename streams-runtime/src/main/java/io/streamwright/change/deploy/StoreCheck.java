@@ -168,7 +168,7 @@ record StoreCheck(
                     + (facts.missingChangelogs().contains(now.topic())
                             ? "but starts empty because its changelog was deleted"
                             : "and lacks any records that were processed without it"));
-        } else if (old == null && !facts.before().isEmpty() && !hasTopic) {
+        } else if (old == null && !facts.recorded().isEmpty() && !hasTopic) {
             report.startsEmpty(name);
         }
     }
@@ -201,7 +201,7 @@ record StoreCheck(
                 declared.paths().heldIn(topic),
                 StateDescription.ofTopic(spec, isInput, declared.paths().ofTopic(topic)),
                 old,
-                exists && !facts.before().isEmpty(),
+                exists && !facts.recorded().isEmpty(),
                 report);
         return declared.topology()
                 .storeRestoredFrom(now.topic(), declared.applicationId())

@@ -1,7 +1,7 @@
 package io.streamwright.change.fill;
 
 import io.streamwright.control.Fill;
-import io.streamwright.control.StateDescription;
+import io.streamwright.control.RecordedState;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;
@@ -10,7 +10,6 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopologyNode;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ public final class Fills {
     private volatile Optional<LookupWait> lookups = Optional.empty();
     private volatile Set<String> racing = Set.of();
     private volatile AgeLimits ageLimits = AgeLimits.NONE;
-    private volatile Map<String, StateDescription> recorded = Map.of();
+    private volatile RecordedState recorded = RecordedState.EMPTY;
 
     public Fills(Blueprint topology) {
         this.topology = topology;
@@ -48,12 +47,12 @@ public final class Fills {
         ageLimits = limits;
     }
 
-    /** Sets the records of the stores, which note the earlier fills, before any task opens. */
-    public void recorded(Map<String, StateDescription> stores) {
-        recorded = stores;
+    /** Sets the record of the state, which has the earlier fills and edits, before any task opens. */
+    public void recorded(RecordedState state) {
+        recorded = state;
     }
 
-    public Map<String, StateDescription> recorded() {
+    public RecordedState recorded() {
         return recorded;
     }
 

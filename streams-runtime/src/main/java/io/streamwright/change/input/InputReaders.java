@@ -12,8 +12,8 @@ import com.google.common.collect.TreeBasedTable;
 import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.EditMarks;
 import io.streamwright.control.Note;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
@@ -128,13 +128,13 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /** Returns the tables that have only the keys of an input, and none from an edit. */
-    public Set<String> tablesKeyedBy(String input, Map<String, StateDescription> stores) {
+    public Set<String> tablesKeyedBy(String input, RecordedState state) {
+        Map<String, StateDescription> stores = state.descriptions();
         if (stores.values().stream().anyMatch(store -> store.grown().containsKey(input))) {
             return Set.of(); // a rescale has moved rows away from the partitions of their records
         }
         return Sets.filter(
-                Sets.difference(
-                        storesOn(input, InputUse.ROWS), EditMarks.in(stores).places()),
+                Sets.difference(storesOn(input, InputUse.ROWS), state.edits().places()),
                 name -> Optional.ofNullable(stores.get(name))
                         .flatMap(StateDescription::partitioning)
                         .filter(rows -> rows.keyedBy().equals(Set.of(input)))

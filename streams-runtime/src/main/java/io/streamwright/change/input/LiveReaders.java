@@ -2,6 +2,7 @@ package io.streamwright.change.input;
 
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.store.RowEdits;
@@ -9,7 +10,6 @@ import io.streamwright.task.input.OffsetGap;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Tables;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -23,17 +23,16 @@ public final class LiveReaders {
 
     private final Tables tables;
     private final TaskLayout layout;
-    private final Map<String, StateDescription> stores;
+    private final RecordedState recorded;
     private final InputReaders readers;
 
     /** Includes those of tables without any store, whose outputs need their deletions too. */
     private final Set<String> inputsOfTables;
 
-    public LiveReaders(
-            Blueprint topology, TaskLayout layout, String applicationId, Map<String, StateDescription> stores) {
+    public LiveReaders(Blueprint topology, TaskLayout layout, String applicationId, RecordedState recorded) {
         this.tables = topology.tables();
         this.layout = layout;
-        this.stores = stores;
+        this.recorded = recorded;
         this.readers = InputReaders.of(topology, layout, applicationId);
         this.inputsOfTables = InputReaders.inputsOfTables(topology, layout, applicationId);
     }
@@ -69,10 +68,10 @@ public final class LiveReaders {
 
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input, EngineLog log) {
-        return readers.tablesKeyedBy(input.topic(), stores).stream()
+        return readers.tablesKeyedBy(input.topic(), recorded).stream()
                 .filter(name ->
                         tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
-                .map(name -> Objects.requireNonNull(stores.get(name)))
+                .map(name -> Objects.requireNonNull(recorded.descriptions().get(name)))
                 .filter(StateDescription::hasOwnChangelog)
                 .findFirst()
                 .map(table -> RetainedInput.at(log, new TopicPartition(table.topic(), input.partition()), 0))
@@ -84,7 +83,7 @@ public final class LiveReaders {
     /** Returns the offset from which records replace rows that no restore has handed to the task. */
     private long firstUnsupplied(OffsetGap.Load load, int partition, EngineLog log) {
         var offset = new LongAccumulator(Math::max, load.endOffset());
-        StateDescription edits = stores.get(RowEdits.storeOf(load.store()));
+        StateDescription edits = recorded.descriptions().get(RowEdits.storeOf(load.store()));
         if (edits != null && !edits.isOrphaned()) {
             RetainedInput.at(log, new TopicPartition(edits.topic(), partition), 0)
                     .scan(0, Long.MAX_VALUE, entry -> {

@@ -80,7 +80,7 @@ public final class ReplayFeed {
         this.queue = new ReplayQueue(topic, log);
         this.fills = fills;
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
-        this.edits = Suppliers.memoize(() -> EditMarks.in(fills.recorded()));
+        this.edits = Suppliers.memoize(() -> fills.recorded().edits());
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
@@ -95,7 +95,7 @@ public final class ReplayFeed {
     }
 
     Builds builds() {
-        return new Builds(fills.recorded());
+        return new Builds(fills.recorded().descriptions());
     }
 
     RowPaths paths() {

@@ -18,6 +18,7 @@ import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
@@ -285,7 +286,7 @@ public final class ShadowStart {
                 ? InputReaders.of(topology, layout, names.id()).uses().rowKeySet()
                 : Sets.difference(
                         restored.flatMap(ShadowRecord.Beginning::partialInputs).orElse(Set.of()),
-                        new LiveReaders(topology, layout, names.id(), Map.of()).inputsWithoutState());
+                        new LiveReaders(topology, layout, names.id(), RecordedState.EMPTY).inputsWithoutState());
         return new ShadowRecord.Beginning(
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),
@@ -327,7 +328,7 @@ public final class ShadowStart {
     private static Set<String> grownUnderFormerIds(DeploymentImage image) {
         Set<String> grown = new TreeSet<>();
         image.deployment()
-                .stores()
+                .descriptions()
                 .values()
                 .forEach(store -> grown.addAll(store.grown().keySet()));
         image.events().grownInputs().forEach(known -> grown.remove(known.topic()));

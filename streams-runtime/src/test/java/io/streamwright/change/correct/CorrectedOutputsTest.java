@@ -12,8 +12,8 @@ import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.SimulatedImage;
-import io.streamwright.control.StateDescription;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.errors.ProducerRetriableTransactionException;
@@ -919,11 +919,11 @@ final class CorrectedOutputsTest extends OutputsFixture {
         return backup;
     }
 
-    private void forgetOutputs(UnaryOperator<StateDescription> description) {
+    private void forgetOutputs(UnaryOperator<RecordedState> change) {
         try (EngineLog log = app.logOfTools().open("", app.settingsOfTools())) {
             new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
                     .updateIfNeeded(recorded -> new Deployment(
-                            Maps.transformValues(recorded.stores(), description::apply),
+                            change.apply(recorded.state()),
                             Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
         }
     }

@@ -1,12 +1,11 @@
 package io.streamwright.change.deploy;
 
-import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.DeploymentWriter;
-import io.streamwright.control.StateDescription;
+import io.streamwright.control.RecordedState;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.loop.Clock;
@@ -79,10 +78,9 @@ public abstract class VersionsFixture {
         return builder.build(harness.settings(settings));
     }
 
-    protected void rewriteRecords(UnaryOperator<StateDescription> change) {
+    protected void rewriteRecords(UnaryOperator<RecordedState> change) {
         new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
-                .updateIfNeeded(
-                        recorded -> recorded.withStores(Maps.transformValues(recorded.stores(), change::apply)));
+                .updateIfNeeded(recorded -> recorded.withState(change.apply(recorded.state())));
     }
 
     protected static KTable<String, String> orders(StreamsBuilder builder) {

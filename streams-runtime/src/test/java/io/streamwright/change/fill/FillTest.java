@@ -747,11 +747,11 @@ final class FillTest {
         try (StreamsApp app = start(counting(() -> {}))) {
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             await().atMost(AppHarness.LONG)
-                    .until(() -> !new DeploymentTopic(harness.log(), "app")
+                    .until(() -> new DeploymentTopic(harness.log(), "app")
                             .read()
                             .deployment()
-                            .stores()
-                            .containsKey("application fill"));
+                            .fill()
+                            .isEmpty());
         }
         List<String> results = harness.read("new");
 

@@ -544,7 +544,10 @@ final class RebuildTest extends VersionsFixture {
             }
         };
         run(version.apply("orders cities"));
-        rewriteRecords(recordedOnlyTopics ? RebuildTest::withOnlyTopics : SimulatedSavepoint::ofEarlierRelease);
+        rewriteRecords(
+                recordedOnlyTopics
+                        ? state -> state.withGraph(Optional.empty()).withEach(RebuildTest::withOnlyTopics)
+                        : SimulatedSavepoint::ofEarlierRelease);
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
@@ -563,8 +566,10 @@ final class RebuildTest extends VersionsFixture {
             }
         };
         run(version.apply("seller buyer"));
-        rewriteRecords(store -> StateDescription.fromBytes(
-                new String(store.toBytes(), UTF_8).replaceAll("\nnote\\..*", "").getBytes(UTF_8)));
+        rewriteRecords(state -> state.withGraph(Optional.empty())
+                .withEach(store -> StateDescription.fromBytes(new String(store.toBytes(), UTF_8)
+                        .replaceAll("\nnote\\..*", "")
+                        .getBytes(UTF_8))));
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);

@@ -802,7 +802,7 @@ final class CompactedInputTest {
                 blueprint,
                 layout,
                 "app",
-                new DeploymentTopic(harness.log(), "app").read().deployment().stores());
+                new DeploymentTopic(harness.log(), "app").read().deployment().state());
         return new InputWatch(() -> readers, log, clock, background, loss -> {});
     }
 

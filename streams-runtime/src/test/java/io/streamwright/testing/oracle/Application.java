@@ -123,7 +123,7 @@ interface Application extends AutoCloseable {
     default String requireOrphan(MisconfiguredInternalTopicException refusal, SimulatedApp refused) {
         String topic =
                 refusal.getMessage().replaceAll("^internal topic (\\S+) .*orphaned at a rescale, delete it.*", "$1");
-        boolean isInUse = SimulatedImage.of(app().cluster(), refused.id()).deployment().stores().values().stream()
+        boolean isInUse = SimulatedImage.of(app().cluster(), refused.id()).deployment().descriptions().values().stream()
                 .anyMatch(store -> !store.isOrphaned()
                         && (store.topic().equals(topic) || store.inputs().containsKey(topic)));
         if (isInUse || !app().cluster().topics().names().contains(topic)) {
