@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The deployment record: the part of a {@link DeploymentImage} that describes the application's state. A start brings it up to date,
+ * The deployment record: the part of a {@code DeploymentImage} that describes the application's state. A start brings it up to date,
  * and a reset or restore replaces it.
  *
  * @param others the entries that describe no store, by their keys
@@ -102,7 +102,7 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
         return all(Entry.Mark.class).findAny().map(Entry.Mark::mark);
     }
 
-    /** Returns the id of the {@link LedgerTopic} that release 43e9629b has seen, which is empty on brokers without ids. */
+    /** Returns the id of the {@code LedgerTopic} that release 43e9629b has seen, which is empty on brokers without ids. */
     public Optional<String> formerLedgerId() {
         return all(Entry.FormerLedger.class)
                 .findAny()
@@ -220,7 +220,7 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
                 .toList());
     }
 
-    Deployment with(List<Entry> changes) {
+    public Deployment with(List<Entry> changes) {
         Map<String, StateDescription> nextStores = state.toEntries();
         Map<String, Entry> nextOthers = new HashMap<>(others);
         for (Entry change : changes) {

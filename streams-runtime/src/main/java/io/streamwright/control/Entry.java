@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the {@link DeploymentTopic}. Each kind writes its key and value, which are UTF-8, and {@link #decode} reads them all.
+ * A record of the {@code DeploymentTopic}. Each kind writes its key and value, which are UTF-8, and {@link #decode} reads them all.
  *
  * <p>The bytes are chosen for what the start of an earlier release does with them. It takes a value that begins with {@link #ORPHAN} for
  * the description of an orphaned topic, and removes it before it can become outdated. It cannot read the ids, the requests and the
@@ -38,7 +38,7 @@ public sealed interface Entry {
     @Nullable
     String value();
 
-    /** Reads any record. Bytes that make no sense are an entry too, and {@link DeploymentImage} says whom that stops. */
+    /** Reads any record. Bytes that make no sense are an entry too, and {@code DeploymentImage} says whom that stops. */
     static Entry decode(String key, @Nullable String value) {
         String text = Objects.requireNonNullElse(value, "");
         try {
@@ -298,7 +298,7 @@ public sealed interface Entry {
     }
 
     /**
-     * Names the {@link LedgerTopic} that release 43e9629b has seen.
+     * Names the {@code LedgerTopic} that release 43e9629b has seen.
      *
      * @param topicId empty after a rewind that the ledger lacks
      */
@@ -355,7 +355,7 @@ public sealed interface Entry {
         }
 
         /** A command that has died leaves its last stage behind, so an old one counts as ended. */
-        Requests.Stage stageAt(long nowMs) {
+        public Requests.Stage stageAt(long nowMs) {
             return nowMs - timeMs > Requests.ANNOUNCEMENT_MS ? Requests.Stage.ENDED : Requests.Stage.valueOf(stage);
         }
 

@@ -99,7 +99,7 @@ public sealed interface Event
         }
     }
 
-    /** The {@link LedgerTopic} with this id has entries for single records. */
+    /** The {@code LedgerTopic} with this id has entries for single records. */
     record Ledger(String topicId) implements Event {
         private static final String KIND = "ledger";
 
@@ -130,7 +130,7 @@ public sealed interface Event
     }
 
     /**
-     * Release 43e9629b has noted an event in the {@link LedgerTopic}.
+     * Release 43e9629b has noted an event in the {@code LedgerTopic}.
      *
      * @param original its value there, which an import copies as it is
      */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The events of an application's history, each at its position. Immutable.
  *
  * <p>The position of an event follows from its offset, which compaction keeps. Those of release 43e9629b come first, with their offsets
- * in the {@link LedgerTopic} as positions. Queries skip the events that they cannot read; see {@link #requireReadable}.
+ * in the {@code LedgerTopic} as positions. Queries skip the events that they cannot read; see {@link #requireReadable}.
  */
 public final class Events {
     /** The position of offset 0 of the deployment topic, which is behind every offset of a ledger. */
@@ -31,12 +31,12 @@ public final class Events {
     /** In the order in which they were added. An {@link Event.Former} is followed by its content. */
     private final List<Placed<Event>> all;
 
-    Events(String topic, List<Placed<Event>> all) {
+    public Events(String topic, List<Placed<Event>> all) {
         this.topic = topic;
         this.all = List.copyOf(all);
     }
 
-    Events with(List<Placed<Event>> more) {
+    public Events with(List<Placed<Event>> more) {
         List<Placed<Event>> next = new ArrayList<>(all);
         for (Placed<Event> placed : more) {
             next.add(placed);
@@ -219,5 +219,5 @@ public final class Events {
         return Objects.hash(topic, all);
     }
 
-    record Placed<E extends Event>(String key, long position, long timeMs, E event) {}
+    public record Placed<E extends Event>(String key, long position, long timeMs, E event) {}
 }

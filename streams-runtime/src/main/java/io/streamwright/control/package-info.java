@@ -1,8 +1,8 @@
 /**
- * Internal: an application's deployment topic: its entries, the image that they add up to, and the ways to read, follow and write
- * it. No other package knows its keys or values.
+ * Internal: the values of an application's deployment record, requests and history, and their stored form. No other package knows the
+ * keys or values that are written.
  *
- * <p>Run by starting instances and by commands; the follower has a thread of its own. May use the core, which must not use it.
+ * <p>The values are immutable. May use the core, which must not use it.
  */
 @NullMarked
 package io.streamwright.control;

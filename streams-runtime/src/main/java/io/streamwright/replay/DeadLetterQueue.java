@@ -17,7 +17,7 @@ import io.streamwright.change.replay.DigestTable;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.EngineLog;

@@ -5,7 +5,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.KnownIds;
 import io.streamwright.change.command.ReplayLedger;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TransactionalWriter;

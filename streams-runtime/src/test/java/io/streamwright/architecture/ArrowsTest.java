@@ -37,7 +37,7 @@ final class ArrowsTest {
                     .toArray(String[]::new))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.streamwright.control..", "io.streamwright.change..");
+            .resideInAnyPackage("io.streamwright.control..", "io.streamwright.migration..", "io.streamwright.change..");
 
     @ArchTest
     static final ArchRule rocksDb_isSeenByStorageOnly = noClasses()
@@ -75,7 +75,7 @@ final class ArrowsTest {
                     "io.streamwright.reset..",
                     "io.streamwright.savepoint",
                     "io.streamwright.replay",
-                    "io.streamwright.control",
+                    "io.streamwright.control.topic",
                     "io.streamwright.shadow",
                     "io.streamwright.mend",
                     "io.streamwright.change.command",

@@ -59,23 +59,25 @@ final class PackageMap {
             task.fault    : PUBLIC topology loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             control       : . errors topology loop log store rows assign
+            migration     : topology log rows assign control sink
+            control.topic : . errors topology loop log assign control migration
             change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
-            change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph control
-            change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill change.input
+            change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph control control.topic
+            change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill change.input control.topic
             change.edit   : PUBLIC topology loop log store transaction task task.input task.graph task.rollback
-            change.input  : topology log assign control loop store task.input
-            change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input change.correct
-            change.shadow : PUBLIC topology loop log assign store task task.input task.graph task.time rows control change.input
-            change.command: . errors topology loop log assign task.input task.graph control change.replay change.input
+            change.input  : topology log assign control loop store task.input control.topic
+            change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input change.correct control.topic migration
+            change.shadow : PUBLIC topology loop log assign store task task.input task.graph task.time rows control change.input control.topic
+            change.command: . errors topology loop log assign task.input task.graph control change.replay change.input control.topic migration
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit change.input
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit change.input control.topic migration
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime change.replay task.input control change.command change.input
-            savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct change.fill
-            drain         : . errors log control change.command
-            mend          : . errors loop log task.input control change.command change.correct change.fill change.replay
-            replay        : . log loop topology change.replay task.sink control change.command change.deploy change.input
-            shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct change.deploy
+            reset         : . errors topology loop log assign runtime change.replay task.input control change.command change.input control.topic
+            savepoint     : . errors topology loop lock log assign task.input task.graph task.time task.sink task.timer store dsl runtime reset rows change.replay control change.command change.deploy change.shadow change.input change.correct change.fill control.topic migration
+            drain         : . errors log control change.command control.topic
+            mend          : . errors loop log task.input control change.command change.correct change.fill change.replay control.topic
+            replay        : . log loop topology change.replay task.sink control change.command change.deploy change.input control.topic migration
+            shadow        : . errors topology loop log assign task.input task.time control replay change.command change.shadow change.input change.replay change.correct change.deploy control.topic migration
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay drain mend shadow change.command
             jdbc          : PUBLIC

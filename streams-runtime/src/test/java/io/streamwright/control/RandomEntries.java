@@ -17,20 +17,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Draws entries of every kind. It has few names, so that keys repeat. */
-final class RandomEntries {
+public final class RandomEntries {
     private final Random random;
 
-    RandomEntries(Random random) {
+    public RandomEntries(Random random) {
         this.random = random;
     }
 
     /** Returns fixed seeds, or the one in {@code -Dsim.seed}. */
-    static LongStream seeds() {
+    public static LongStream seeds() {
         Long chosen = Long.getLong("sim.seed");
         return chosen == null ? LongStream.range(0, 20) : LongStream.of(chosen);
     }
 
-    Entry next() {
+    public Entry next() {
         return switch (random.nextInt(22)) {
             case 0 -> new Entry.Store(name(), store());
             case 1 -> new Entry.Store(RecordedFill.NAME, fill().toRecord());
@@ -191,7 +191,7 @@ final class RandomEntries {
     }
 
     /** Returns a text with the separators of all formats. */
-    String text() {
+    public String text() {
         return String.join("", some(() -> oneOf(List.of(" ", "\n", ",", ":", "=", "&", "%", "+", "é", "7"))));
     }
 

@@ -1,5 +1,7 @@
 package io.streamwright.control;
 
+import io.streamwright.control.topic.DeploymentImage;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.SimulatedCluster;

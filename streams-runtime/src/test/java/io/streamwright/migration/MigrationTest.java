@@ -44,7 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An application moves from Kafka Streams to this library and back, with the results of an uninterrupted run. */
+/**
+ * An application moves from Kafka Streams to this library and back, with the results of an uninterrupted run. The build generates package
+ * {@code after} from {@code before}, by changing only the imports.
+ */
 @Tag("broker")
 final class MigrationTest {
     private static final int PARTITIONS = 2;

@@ -9,9 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.StateDescription;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
@@ -19,6 +18,7 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.migration.LedgerTopic;
 import io.streamwright.replay.DeadLetter;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;

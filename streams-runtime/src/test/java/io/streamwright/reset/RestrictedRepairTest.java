@@ -19,7 +19,7 @@ import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.control.Deployment;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;

@@ -19,7 +19,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.harness.broker.GuideAcls;
 import io.streamwright.harness.broker.TopicPolicy;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;

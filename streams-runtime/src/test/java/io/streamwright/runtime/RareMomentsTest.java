@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.migration.LedgerTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.base.Throwables;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.CategoryTransactionErrorHandler.Rule;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.TransactionalWriter;

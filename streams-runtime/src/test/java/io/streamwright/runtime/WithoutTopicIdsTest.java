@@ -11,7 +11,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.SubstituteIds;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;

@@ -11,7 +11,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Delayed;

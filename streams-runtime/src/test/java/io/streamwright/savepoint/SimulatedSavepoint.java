@@ -2,9 +2,9 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.change.deploy.RecordedKinds;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
+import io.streamwright.migration.RecordedKinds;
 import io.streamwright.topology.RowKind;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

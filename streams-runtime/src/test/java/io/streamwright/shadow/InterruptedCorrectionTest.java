@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Preconditions;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,14 +2,14 @@ package io.streamwright.change.command;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import io.streamwright.control.DeploymentImage;
 import io.streamwright.control.Event;
 import io.streamwright.control.Events;
-import io.streamwright.control.LedgerTopic;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
+import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.LogAdmin;
+import io.streamwright.migration.LedgerTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -9,7 +9,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.Refusals;

@@ -9,6 +9,7 @@ import io.streamwright.change.fill.LookupWait;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.StateDescription;
+import io.streamwright.migration.RecordedKinds;
 import io.streamwright.settings.Strictness;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;

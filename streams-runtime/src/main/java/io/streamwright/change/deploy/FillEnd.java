@@ -1,9 +1,9 @@
 package io.streamwright.change.deploy;
 
 import io.streamwright.control.Deployment;
-import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.EndCheck;
 import io.streamwright.control.RecordedFill;
+import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.UnlistedTopics;
 import io.streamwright.loop.Jitter;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.Hashing;
 import io.streamwright.log.LogRecord;
+import io.streamwright.migration.RecordedKinds;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.topology.RowKind;
 import java.util.NavigableSet;

@@ -8,6 +8,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.EngineLog;
+import io.streamwright.migration.RecordedKinds;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.RowKind;

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.change.replay.Replay;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
+import io.streamwright.migration.RecordedKinds;
 import io.streamwright.topology.RowKind;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.streamwright.change.input;
 
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.InputUse;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.client.EngineLog;

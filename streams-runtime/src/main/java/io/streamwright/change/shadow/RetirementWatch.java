@@ -1,7 +1,7 @@
 package io.streamwright.change.shadow;
 
-import io.streamwright.control.DeploymentImage;
-import io.streamwright.control.ImageFollower;
+import io.streamwright.control.topic.DeploymentImage;
+import io.streamwright.control.topic.ImageFollower;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import java.util.function.Consumer;

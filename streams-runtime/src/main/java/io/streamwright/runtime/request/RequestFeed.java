@@ -2,12 +2,12 @@ package io.streamwright.runtime.request;
 
 import io.streamwright.change.correct.MendFeed;
 import io.streamwright.control.Deployment;
-import io.streamwright.control.DeploymentImage;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.DeploymentWriter;
 import io.streamwright.control.Entry;
-import io.streamwright.control.ImageFollower;
 import io.streamwright.control.Requests;
+import io.streamwright.control.topic.DeploymentImage;
+import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentWriter;
+import io.streamwright.control.topic.ImageFollower;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;

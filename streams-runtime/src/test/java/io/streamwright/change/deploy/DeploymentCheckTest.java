@@ -12,7 +12,7 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.CombinableReducer;

@@ -13,7 +13,7 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;

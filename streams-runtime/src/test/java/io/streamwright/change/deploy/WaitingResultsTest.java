@@ -8,7 +8,7 @@ import com.google.common.io.MoreFiles;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.json.JsonSerde;

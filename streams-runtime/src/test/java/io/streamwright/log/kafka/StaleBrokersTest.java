@@ -3,7 +3,7 @@ package io.streamwright.log.kafka;
 import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
 import java.io.IOException;

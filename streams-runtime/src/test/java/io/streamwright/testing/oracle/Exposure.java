@@ -2,7 +2,7 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;

@@ -9,9 +9,9 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.collect.Sets;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.DeploymentTopic;
-import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.migration.LedgerTopic;
 import io.streamwright.runtime.SimulatedApp;
 import java.util.List;
 import java.util.Set;

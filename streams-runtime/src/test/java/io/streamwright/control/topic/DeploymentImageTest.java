@@ -1,4 +1,4 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,8 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Lists;
-import io.streamwright.control.DeploymentImage.Presence;
-import io.streamwright.control.DeploymentImage.Role;
+import io.streamwright.control.Cut;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Events;
+import io.streamwright.control.Keys;
+import io.streamwright.control.RandomEntries;
+import io.streamwright.control.Requests;
+import io.streamwright.control.StateDescription;
+import io.streamwright.control.topic.DeploymentImage.Presence;
+import io.streamwright.control.topic.DeploymentImage.Role;
 import io.streamwright.log.LogRecord;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.streamwright.change.input;
+package io.streamwright.control;
 
 /** What a store needs of an input, from the least to the most. The names of the constants are stored. */
 public enum InputUse {

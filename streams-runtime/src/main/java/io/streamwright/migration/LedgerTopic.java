@@ -1,4 +1,4 @@
-package io.streamwright.control;
+package io.streamwright.migration;
 
 import static java.util.Objects.requireNonNull;
 
@@ -44,7 +44,7 @@ public final class LedgerTopic {
         return offset(topics, of(applicationId), topics::endOffsets);
     }
 
-    static long offset(
+    public static long offset(
             LogAdmin topics,
             TopicPartition partition,
             Function<Set<TopicPartition>, Map<TopicPartition, Long>> offsets) {

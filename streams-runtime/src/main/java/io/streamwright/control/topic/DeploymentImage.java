@@ -1,8 +1,16 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.control.Cut;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Event;
+import io.streamwright.control.Events;
+import io.streamwright.control.Keys;
+import io.streamwright.control.Requests;
 import io.streamwright.log.LogRecord;
+import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

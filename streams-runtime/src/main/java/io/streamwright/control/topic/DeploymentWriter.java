@@ -1,6 +1,8 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import com.google.common.collect.Sets;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;

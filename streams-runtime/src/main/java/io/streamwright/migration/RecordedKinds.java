@@ -1,4 +1,4 @@
-package io.streamwright.change.deploy;
+package io.streamwright.migration;
 
 import static java.util.Objects.requireNonNull;
 
@@ -87,7 +87,7 @@ public final class RecordedKinds {
         return haveFlags ? Optional.empty() : Optional.of(RowKind.RECORDS);
     }
 
-    static boolean hasSubscriptions(String topic) {
+    public static boolean hasSubscriptions(String topic) {
         return OF_REQUESTS.matcher(topic).matches();
     }
 
@@ -106,7 +106,7 @@ public final class RecordedKinds {
     }
 
     /** Returns the kinds that a store may be of. If there are several, {@link #canHave} decides. */
-    static List<RowKind> candidates(String name, StateDescription store) {
+    public static List<RowKind> candidates(String name, StateDescription store) {
         RowKind kind = of(name, store, List.of());
         return store.partitioning().isEmpty() && (kind == RowKind.TABLE || kind == RowKind.CALLS)
                 ? List.of(kind, RowKind.TIMERS)
@@ -137,7 +137,7 @@ public final class RecordedKinds {
     }
 
     /** Returns whether a store of a kind can have a record. {@code NumberedRows} and {@code StoredTimers} have the formats. */
-    static boolean canHave(RowKind kind, byte[] key, byte[] value) {
+    public static boolean canHave(RowKind kind, byte[] key, byte[] value) {
         if (kind.hasTimers()) {
             return hasByte(key, 0, 0, 0)
                     ? key.length > Integer.BYTES && value.length == DUE_BYTES && hasByte(value, 0, 1, 2)

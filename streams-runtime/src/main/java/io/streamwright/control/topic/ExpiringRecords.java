@@ -1,4 +1,4 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import io.streamwright.assign.Subscription;
 import io.streamwright.log.client.LogAdmin;

@@ -1,4 +1,4 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
-import io.streamwright.control.DeploymentImage.Presence;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Entry;
+import io.streamwright.control.topic.DeploymentImage.Presence;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TransactionalWriter;

@@ -1,6 +1,7 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import com.google.common.collect.Iterables;
+import io.streamwright.control.Requests;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogReader;

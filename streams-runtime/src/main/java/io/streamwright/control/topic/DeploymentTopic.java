@@ -1,9 +1,12 @@
-package io.streamwright.control;
+package io.streamwright.control.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.Subscription;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Event;
+import io.streamwright.control.RepairMark;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
@@ -12,6 +15,7 @@ import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
+import io.streamwright.migration.LedgerTopic;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
