@@ -38,13 +38,15 @@ final class SharedStores {
     }
 
     private void take(PlanNode node) {
-        if (node instanceof Cogroup cogroup) {
-            cogroup.parents().forEach(step -> ofSteps.put(step, cogroup.store()));
-        } else if (node instanceof StreamJoin join) {
-            ofSteps.put(join.left(), join.stores().left());
-            if (!join.hasOneStore()) {
-                ofSteps.put(join.right(), join.stores().right());
+        switch (node) {
+            case Cogroup cogroup -> cogroup.parents().forEach(step -> ofSteps.put(step, cogroup.store()));
+            case StreamJoin join -> {
+                ofSteps.put(join.left(), join.stores().left());
+                if (!join.hasOneStore()) {
+                    ofSteps.put(join.right(), join.stores().right());
+                }
             }
+            default -> {}
         }
     }
 

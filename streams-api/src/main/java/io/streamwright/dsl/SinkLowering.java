@@ -110,10 +110,11 @@ final class SinkLowering {
             found.add(store.get());
             return store.get().historyRetentionMs().isEmpty();
         }
-        boolean isDerived = table instanceof TableJoin
-                || table instanceof Suppression
-                || (table instanceof TableTransform transform
-                        && transform.rows().stores().isEmpty());
+        boolean isDerived = switch (table) {
+            case TableJoin _, Suppression _ -> true;
+            case TableTransform transform -> transform.rows().stores().isEmpty();
+            default -> false;
+        };
         return isDerived
                 && table.parents().stream()
                         .allMatch(parent -> findKeyStores((TableNode) plan.node(parent), found, visited));

@@ -12,6 +12,7 @@ import io.streamwright.settings.Strictness;
 import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
@@ -60,12 +61,16 @@ final class TopologyCheck {
         for (SubTopology part : blueprint.parts()) {
             for (TopologyNode node : part.nodes()) {
                 String label = "node " + part.label(node.name());
-                if (node instanceof SourceNode source) {
-                    noteIfMissing(label, "key", source.keyDeserializer(), keySerde, missing);
-                    noteIfMissing(label, "value", source.valueDeserializer(), valueSerde, missing);
-                } else if (node instanceof SinkNode sink) {
-                    noteIfMissing(label, "key", sink.keySerializer(), keySerde, missing);
-                    noteIfMissing(label, "value", sink.valueSerializer(), valueSerde, missing);
+                switch (node) {
+                    case SourceNode source -> {
+                        noteIfMissing(label, "key", source.keyDeserializer(), keySerde, missing);
+                        noteIfMissing(label, "value", source.valueDeserializer(), valueSerde, missing);
+                    }
+                    case SinkNode sink -> {
+                        noteIfMissing(label, "key", sink.keySerializer(), keySerde, missing);
+                        noteIfMissing(label, "value", sink.valueSerializer(), valueSerde, missing);
+                    }
+                    case ProcessorNode _ -> {}
                 }
             }
             for (String store : new TreeSet<>(part.stores())) {

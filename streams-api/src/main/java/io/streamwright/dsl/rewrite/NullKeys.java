@@ -31,9 +31,12 @@ public final class NullKeys {
     }
 
     private static boolean keepsUnmatched(PlanNode node) {
-        return (node instanceof StreamTableJoin table && table.keepsUnmatched())
-                || (node instanceof StreamJoin streams && streams.keepsUnmatched())
-                || (node instanceof GlobalTableJoin global && global.keepsUnmatched());
+        return switch (node) {
+            case StreamTableJoin join -> join.keepsUnmatched();
+            case StreamJoin join -> join.keepsUnmatched();
+            case GlobalTableJoin join -> join.keepsUnmatched();
+            default -> false;
+        };
     }
 
     /** Returns whether records with a null key are written to the repartition topic instead of being dropped. */

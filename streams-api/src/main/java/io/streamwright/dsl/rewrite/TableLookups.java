@@ -89,19 +89,20 @@ public record TableLookups(Plan plan, TableRoles roles) {
     }
 
     private TableLookup<Object, Object> computed(TableNode table, Map<Integer, TableLookup<Object, Object>> built) {
-        if (table instanceof TableTransform transform) {
-            return lookup(transform.parents().getFirst(), built)
-                    .through(
-                            roles.storeOf(table).isPresent() ? rowsOf(transform).forStoring() : rowsOf(transform));
-        }
-        if (table instanceof Suppression suppression) {
-            return lookup(suppression.parents().getFirst(), built)
-                    .unforwardedIn(suppression.rule().store());
-        }
-        if (table instanceof TableJoin join) {
-            return lookup(join.left(), built).joinedWith(lookup(join.right(), built), join.type(), joinerOf(join));
-        }
-        throw new IllegalStateException("table " + table.name() + " is joined, but has no store");
+        return switch (table) {
+            case TableTransform transform ->
+                lookup(transform.parents().getFirst(), built)
+                        .through(
+                                roles.storeOf(table).isPresent()
+                                        ? rowsOf(transform).forStoring()
+                                        : rowsOf(transform));
+            case Suppression suppression ->
+                lookup(suppression.parents().getFirst(), built)
+                        .unforwardedIn(suppression.rule().store());
+            case TableJoin join ->
+                lookup(join.left(), built).joinedWith(lookup(join.right(), built), join.type(), joinerOf(join));
+            default -> throw new IllegalStateException("table " + table.name() + " is joined, but has no store");
+        };
     }
 
     @SuppressWarnings("unchecked") // as above

@@ -114,14 +114,13 @@ public final class TableRoles {
             case StreamTableJoin join -> makeBeKept(table(join.table()));
             default -> {}
         }
-        if (node instanceof TableJoin
-                || node instanceof ForeignKeyJoin
-                || (node instanceof Suppression suppression
-                        && suppression.rule().untilWindowCloses())) {
-            node.parents().forEach(this::makeWindowsFinal);
-        } else if (node instanceof StreamTableJoin join
-                && !WindowLineage.of(plan, join.id()).aggregations().isEmpty()) {
-            makeWindowsFinal(join.table());
+        switch (node) {
+            case TableJoin _, ForeignKeyJoin _ -> node.parents().forEach(this::makeWindowsFinal);
+            case Suppression suppression
+            when suppression.rule().untilWindowCloses() -> node.parents().forEach(this::makeWindowsFinal);
+            case StreamTableJoin join
+            when !WindowLineage.of(plan, join.id()).aggregations().isEmpty() -> makeWindowsFinal(join.table());
+            default -> {}
         }
         boolean sent = switch (node.demand()) {
             case NONE -> false;

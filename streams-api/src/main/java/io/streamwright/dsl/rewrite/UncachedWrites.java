@@ -75,14 +75,13 @@ record UncachedWrites(Plan plan, TableRoles roles, TableNode table) implements T
     }
 
     private static List<String> firstProcessors(PlanNode node) {
-        if (node instanceof TableJoin join) {
-            return List.of(join.names().left(), join.names().right());
-        }
-        if (node instanceof ForeignKeyJoin join) {
-            return List.of(
-                    join.names().registration().subscribe(),
-                    join.names().responder().all());
-        }
-        return List.of(node.name());
+        return switch (node) {
+            case TableJoin join -> List.of(join.names().left(), join.names().right());
+            case ForeignKeyJoin join ->
+                List.of(
+                        join.names().registration().subscribe(),
+                        join.names().responder().all());
+            default -> List.of(node.name());
+        };
     }
 }
