@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 public final class Main {
     private Main() {}
 
-    public static void main(String[] args) {
+    static void main(String[] args) {
         System.exit(run(Console.ofProcess(), args));
     }
 

@@ -28,9 +28,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * address of the log, by default {@code embedded:./data}.
  */
 public final class Clicks {
-    private Clicks() {}
-
-    public static void main(String[] args) {
+    void main(String[] args) {
         String address = args.length > 0 ? args[0] : "embedded:./data";
         writeClicks(address);
 

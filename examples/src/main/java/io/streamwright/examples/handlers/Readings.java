@@ -6,7 +6,6 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
-import io.streamwright.log.client.KeyPartitioner;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
 /** The application's input and committed output, with one sensor in each partition. Confined to the job's thread. */
 final class Readings implements AutoCloseable {
@@ -39,7 +39,7 @@ final class Readings implements AutoCloseable {
     static String sensor(int partition) {
         return IntStream.iterate(0, number -> number + 1)
                 .mapToObj(number -> "sensor-" + number)
-                .filter(key -> KeyPartitioner.partition(key.getBytes(UTF_8), CountTopology.TASKS) == partition)
+                .filter(key -> Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % CountTopology.TASKS == partition)
                 .findFirst()
                 .orElseThrow();
     }

@@ -34,7 +34,7 @@ record Report(Console console, String failingTask, String healthyTask) {
                 error.context().category(),
                 error.response().action(),
                 before,
-                steps.get(0).to(),
+                steps.getFirst().to(),
                 steps.size() > 1 ? steps.get(1).from() : "no rewind",
                 after,
                 meanwhile);
