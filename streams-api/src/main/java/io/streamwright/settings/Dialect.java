@@ -1,13 +1,10 @@
 package io.streamwright.settings;
 
-import com.google.common.collect.Maps;
-import io.streamwright.StreamsConfig;
 import io.streamwright.processor.api.RecordMetadata;
 import java.net.URL;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -16,7 +13,9 @@ import java.util.function.Supplier;
  *
  * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. They behave as Kafka Streams
  * does, which the subclass describes. Renamed code differs only where users gain by it, or where a change would alter their results in
- * silence: docs/from-kafka-streams/differences.md lists each case. Stored formats, wire formats and the names of settings and metrics never depend on the dialect.
+ * silence. Each method gives its reason, and docs/from-kafka-streams/differences.md lists the cases.
+ *
+ * <p>Stored formats, wire formats and the names of settings and metrics never depend on the dialect.
  * A check that Kafka Streams lacks needs no method here: see {@link Strictness}.
  */
 @SuppressWarnings("ClassInitializationDeadlock") // the subclass is private, and initialized only from here
@@ -39,7 +38,10 @@ public class Dialect {
         return true;
     }
 
-    /** Returns the longest commit interval of an application that has not asked for exactly-once. */
+    /**
+     * Returns the longest commit interval of an application that has not asked for exactly-once. Renamed code keeps the interval that it
+     * asks for, and so commits less often.
+     */
     public long maxAtLeastOnceIntervalMs() {
         return Long.MAX_VALUE;
     }
@@ -49,27 +51,43 @@ public class Dialect {
         return false;
     }
 
-    /** Returns whether {@code query()} treats a partition as absent until its task has opened, also before the first assignment. */
+    /**
+     * Returns whether {@code query()} treats a partition as absent until its task has opened, also before the first assignment. In
+     * renamed code the result has a failure, so that a partial result does not pass for a whole one.
+     */
     public boolean queriesTreatOpeningAsAbsent() {
         return false;
     }
 
-    /** Returns whether queries leave out the timestamps and headers that a store's supplier is not meant for. */
+    /**
+     * Returns whether queries leave out the timestamps and headers that a store's supplier is not meant for. Renamed code gets the
+     * timestamps and headers that its store has, and the type that it asks for.
+     */
     public boolean queriesFollowSupplierFormat() {
         return false;
     }
 
-    /** Returns whether a store whose format changes keeps its local rows, even if a changelog could restore it. */
+    /**
+     * Returns whether a store whose format changes keeps its local rows, even if a changelog could restore it. Renamed code restores it,
+     * so that old rows get their real timestamps instead of -1.
+     */
     public boolean keepsRowsOnFormatChange() {
         return false;
     }
 
-    /** Returns whether exceptions of user code have the wrappers that Kafka Streams gives them, and no others. */
+    /**
+     * Returns whether exceptions of user code have the wrappers that Kafka Streams gives them, and no others. In renamed code the
+     * record's own exception is always the cause, and a processor whose {@code init} has failed can release its resources. Handlers that
+     * select by the exception's type would also decide otherwise in silence.
+     */
     public boolean wrapsLikeKafkaStreams() {
         return false;
     }
 
-    /** Returns whether exception handlers see the last input record of a cached or suppressed update, and not the update. */
+    /**
+     * Returns whether exception handlers see the last input record of a cached or suppressed update, and not the update. Renamed code
+     * does not pay for keeping that record, and its dead letters have the update that has failed.
+     */
     public boolean showsInputOfHeldUpdates() {
         return false;
     }
@@ -79,74 +97,90 @@ public class Dialect {
         return "streams-inspector";
     }
 
-    /** Returns whether every {@code build()} of a builder returns the same topology. */
+    /**
+     * Returns whether every {@code build()} of a builder returns the same topology. In renamed code a topology that was built earlier
+     * does not change in silence, and each build has its own optimizations.
+     */
     public boolean keepsBuiltTopology() {
         return false;
     }
 
-    /** Returns the object that a method of {@code Consumed} changes. */
+    /**
+     * Returns the object that a method of {@code Consumed} changes. Renamed code that ignores the result would lose its serde or
+     * extractor in silence.
+     */
     public <T> T consumedToChange(T itself, Supplier<T> copy) {
         return itself;
     }
 
-    /** Returns the object that a method of {@code To} changes. */
+    /**
+     * Returns the object that a method of {@code To} changes. Renamed code that shares a {@code To} would get another record's timestamp
+     * in silence.
+     */
     public <T> T destinationToChange(T itself, Supplier<T> copy) {
         return copy.get();
     }
 
-    /** Returns the map for the branches of a split. Spring Cloud Stream programs bind their outputs by its order. */
+    /**
+     * Returns the map for the branches of a split. Spring Cloud Stream programs bind their outputs by its order. Renamed code that does
+     * so would write to other outputs in silence.
+     */
     public <T> Map<String, T> newBranchMap() {
         return new LinkedHashMap<>();
     }
 
-    /** Returns the settings that processors see. A value under a deprecated name is there under the current name too. */
-    public final Map<String, Object> appConfigs(StreamsConfig config) {
-        Map<String, Object> given = config.originals();
-        Map<String, Object> configs = shownValues(config);
-        OlderNames.RENAMED.forEach((older, newer) -> {
-            Object value = configs.get(older);
-            if (value != null && given.containsKey(older) && !given.containsKey(newer)) {
-                configs.put(newer, value);
-            }
-        });
-        return configs;
-    }
-
-    Map<String, Object> shownValues(StreamsConfig config) {
-        return new HashMap<>(config.originals());
-    }
-
-    /** Returns whether sources and sinks call their serdes for null keys and values. */
+    /**
+     * Returns whether sources and sinks call their serdes for null keys and values. In renamed code a tombstone stays one, whatever the
+     * serde would make of null.
+     */
     public boolean passesNullToSerdes() {
         return false;
     }
 
-    /** Returns what a user's processor gets as {@code recordMetadata()} if there is no input record. */
+    /**
+     * Returns what a user's processor gets as {@code recordMetadata()} if there is no input record. Renamed code that asks whether it is
+     * present would take a punctuation for a record in silence.
+     */
     public Optional<RecordMetadata> metadataWithoutRecord() {
         return Optional.empty();
     }
 
-    /** Returns whether {@code start()} leaves the startup to another thread, whose failures go to the handler. */
+    /**
+     * Returns whether {@code start()} leaves the startup to another thread, whose failures go to the handler. In renamed code it throws,
+     * so that a service that cannot start does not look as if it ran.
+     */
     public boolean startsInBackground() {
         return false;
     }
 
-    /** Returns whether a foreign-key join emits a result for a deletion that cannot have changed it. */
+    /**
+     * Returns whether a foreign-key join emits a result for a deletion that cannot have changed it. Renamed code writes fewer records,
+     * and its table is the same.
+     */
     public boolean emitsRedundantForeignKeyResults() {
         return false;
     }
 
-    /** Returns whether a failure of a global store ends the application, unless a setting enables its processing handler. */
+    /**
+     * Returns whether a failure of a global store ends the application, unless a setting enables its processing handler. Renamed code
+     * can skip a bad record or retry, as it can in a task.
+     */
     public boolean failsWithGlobalStores() {
         return false;
     }
 
-    /** Returns whether {@code default.timestamp.extractor} applies to the topics of global stores. */
+    /**
+     * Returns whether {@code default.timestamp.extractor} applies to the topics of global stores. Without it, the global rows of renamed
+     * code would get other timestamps in silence.
+     */
     public boolean extractsGlobalTimestampsByDefault() {
         return true;
     }
 
-    /** Returns whether the deletion of an input topic goes to the uncaught exception handler. */
+    /**
+     * Returns whether the deletion of an input topic goes to the uncaught exception handler. Renamed code keeps processing its other
+     * inputs.
+     */
     public boolean failsWithoutInputTopic() {
         return false;
     }
@@ -230,13 +264,6 @@ public class Dialect {
         @Override
         public <T> Map<String, T> newBranchMap() {
             return new HashMap<>();
-        }
-
-        @Override
-        Map<String, Object> shownValues(StreamsConfig config) {
-            Map<String, Object> configs = super.shownValues(config);
-            configs.putAll(Maps.filterValues(config.values(), Objects::nonNull));
-            return configs;
         }
 
         @Override

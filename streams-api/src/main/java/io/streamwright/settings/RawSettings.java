@@ -1,5 +1,6 @@
 package io.streamwright.settings;
 
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -8,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,6 @@ public final class RawSettings {
         return settings;
     }
 
-    /** Rejects a kafka-clients that is too old before it causes a linkage error. */
     /**
      * Returns whether {@code processing.guarantee} is explicitly set to {@code exactly_once_v2}. Otherwise Kafka
      * Streams would run these settings at-least-once.
@@ -54,6 +55,24 @@ public final class RawSettings {
         return StreamsConfig.EXACTLY_ONCE_V2.equals(settings.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG));
     }
 
+    /**
+     * Returns the settings that processors see: the parsed values, the defaults and the custom settings. A value under a deprecated name is
+     * there under the current name too.
+     */
+    public static Map<String, Object> appConfigs(StreamsConfig config) {
+        Map<String, Object> given = config.originals();
+        Map<String, Object> configs = new HashMap<>(given);
+        configs.putAll(Maps.filterValues(config.values(), Objects::nonNull));
+        OlderNames.RENAMED.forEach((older, newer) -> {
+            Object value = configs.get(older);
+            if (value != null && given.containsKey(older) && !given.containsKey(newer)) {
+                configs.put(newer, value);
+            }
+        });
+        return configs;
+    }
+
+    /** Rejects a kafka-clients that is too old before it causes a linkage error. */
     private static void checkClientsVersion() {
         try {
             Class.forName(REQUIRED_CLASS);

@@ -11,6 +11,7 @@ import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.settings.Dialect;
+import io.streamwright.settings.RawSettings;
 import io.streamwright.settings.Strictness;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
@@ -166,7 +167,7 @@ record RuntimeSettings(
                 applicationId,
                 InstanceIdentity.create(config),
                 config.bootstrapServers(),
-                Dialect.CURRENT.appConfigs(config),
+                RawSettings.appConfigs(config),
                 config.stateDirectory().resolve(applicationId),
                 new WorkerSettings(
                         clientId.isEmpty() ? applicationId : clientId,

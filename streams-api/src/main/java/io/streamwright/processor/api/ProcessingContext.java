@@ -104,7 +104,7 @@ public interface ProcessingContext {
     /** Requests a commit of the task's transaction. It happens after the current record, not during this call. */
     void commit();
 
-    /** Returns a copy of the application's configuration, including custom properties. */
+    /** Returns a copy of the application's configuration: its parsed values, the defaults and custom properties. */
     Map<String, Object> appConfigs();
 
     /** Returns the configuration properties that start with the prefix, with the prefix removed. */
