@@ -46,7 +46,6 @@ module io.streamwright {
     exports io.streamwright.state.composite to
             io.streamwright.runtime;
     exports io.streamwright.state.spec to
-            io.streamwright.inspector,
             io.streamwright.runtime;
     exports io.streamwright.topology to
             io.streamwright.inspector,

@@ -1148,11 +1148,6 @@ public class StreamsConfig extends AbstractConfig {
         return defaultOffsetReset;
     }
 
-    /** Returns the names of the enabled topology optimizations. */
-    public Set<String> topologyOptimizations() {
-        return Optimizations.read(getString(TOPOLOGY_OPTIMIZATION_CONFIG));
-    }
-
     /** Returns the default isolation level of interactive queries. */
     public IsolationLevel defaultInteractiveQueryIsolationLevel() {
         return QuerySettings.isolationLevel(getString(DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG));

@@ -87,7 +87,8 @@ final class StreamsConfigTest {
         assertThat(config.defaultValueSerde()).isNull();
         assertThat(config.defaultTimestampExtractor()).isInstanceOf(FailOnInvalidTimestamp.class);
         assertThat(config.defaultOffsetReset()).isEqualTo(AutoOffsetReset.earliest());
-        assertThat(config.topologyOptimizations()).isEmpty();
+        assertThat(config.getString(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG))
+                .isEqualTo(StreamsConfig.NO_OPTIMIZATION);
         assertThat(config.topicSettings()).isEmpty();
     }
 

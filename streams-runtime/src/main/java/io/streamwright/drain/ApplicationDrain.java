@@ -48,7 +48,7 @@ public final class ApplicationDrain {
         return new ApplicationDrain(new StreamsConfig(settings), Optional.empty(), LOG::info);
     }
 
-    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static ApplicationDrain of(Map<?, ?> settings, LogProvider provider) {
         return new ApplicationDrain(new StreamsConfig(settings), Optional.of(provider), LOG::info);
     }

@@ -55,7 +55,7 @@ public final class OutputMend {
         return new OutputMend(new StreamsConfig(settings), Optional.empty(), LOG::info, Set.of());
     }
 
-    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static OutputMend of(Map<?, ?> settings, LogProvider provider) {
         return new OutputMend(new StreamsConfig(settings), Optional.of(provider), LOG::info, Set.of());
     }

@@ -152,7 +152,7 @@ public final class DeadLetterQueue {
         return new DeadLetterQueue(config, existing, LOG::info, LOG::warn, Set.of());
     }
 
-    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static DeadLetterQueue of(Map<?, ?> settings, LogProvider provider) {
         return new DeadLetterQueue(new StreamsConfig(settings), provider::open, LOG::info, LOG::warn, Set.of());
     }

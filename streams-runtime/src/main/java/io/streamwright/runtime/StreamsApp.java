@@ -120,7 +120,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Creates an application with a custom log provider. No resources are opened until {@link #start}.
+     * Creates an application for a test that injects faults with a {@code FaultyLog}. No resources are opened until {@link #start}.
      *
      * @param props the configuration; see {@link StreamsConfig}
      * @param logProvider opens the client for {@code bootstrap.servers}, which the application later closes
@@ -141,11 +141,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     /**
-     * Creates an application with a custom log provider, for example to inject faults in a test. No resources are
+     * Creates an application for a test that injects faults with a {@code FaultyLog}. No resources are
      * opened until {@link #start}.
      *
-     * @param logProvider opens the log client, which the application later closes; used even if it does not accept the
-     *     address
+     * @param logProvider opens the log client, which the application later closes
      * @throws io.streamwright.errors.TopologyException if the topology has no source, or a serde is missing
      */
     public StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider) {

@@ -67,7 +67,7 @@ public final class Savepoints {
         return new Savepoints(new StreamsConfig(settings), Optional.empty(), LOG::info, /* savesRetired= */ false);
     }
 
-    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static Savepoints of(Map<?, ?> settings, LogProvider provider) {
         return new Savepoints(new StreamsConfig(settings), Optional.of(provider), LOG::info, /* savesRetired= */ false);
     }

@@ -63,7 +63,7 @@ public final class ShadowCleanup {
         return new ShadowCleanup(new StreamsConfig(settings), Optional.empty());
     }
 
-    /** Like {@link #of(Map)}, for applications that were given their log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static ShadowCleanup of(Map<?, ?> settings, LogProvider provider) {
         return new ShadowCleanup(new StreamsConfig(settings), Optional.of(provider));
     }

@@ -58,7 +58,7 @@ public final class ShadowSwitch {
         return new ShadowSwitch(settings, Optional.empty());
     }
 
-    /** Like {@link #of(Map)}, for applications that were given their log provider. */
+    /** Like {@link #of(Map)}, for a test that injects faults with a {@code FaultyLog}. */
     public static ShadowSwitch of(Map<?, ?> settings, LogProvider provider) {
         return new ShadowSwitch(settings, Optional.of(provider));
     }

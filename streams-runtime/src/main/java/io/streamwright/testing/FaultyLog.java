@@ -1,5 +1,7 @@
 package io.streamwright.testing;
 
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProvider;
 import io.streamwright.log.client.LogProviders;
@@ -37,7 +39,7 @@ public final class FaultyLog implements LogProvider {
     private final LogProvider log;
     private final Faults faults = new Faults();
 
-    /** Creates a wrapper around the installed log providers; see {@link Logs}. */
+    /** Creates a wrapper around the logs that {@link Logs} opens. */
     public FaultyLog() {
         this(LogProviders.installed());
     }
@@ -46,7 +48,7 @@ public final class FaultyLog implements LogProvider {
         this.log = log;
     }
 
-    /** Creates a wrapper around the given log provider. */
+    /** Creates a wrapper around another provider, such as a {@code FaultyLog}. */
     public static FaultyLog over(LogProvider log) {
         return new FaultyLog(log);
     }
@@ -62,8 +64,8 @@ public final class FaultyLog implements LogProvider {
     }
 
     /** Wraps an open client so that faults apply to it. Closing the wrapper closes the client. */
-    public EngineLog wrap(EngineLog client) {
-        var wrapper = new FaultyLogClient(client, faults);
+    public EngineLog wrap(LogClient client) {
+        var wrapper = new FaultyLogClient(EngineLog.of(client), faults);
         faults.opened(wrapper);
         return wrapper;
     }

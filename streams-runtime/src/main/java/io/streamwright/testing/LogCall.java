@@ -5,79 +5,62 @@ import java.util.Set;
 
 /** The log calls into which {@link FaultyLog} can inject faults. Local calls such as a seek are not included. */
 public enum LogCall {
-    /** Connecting to Kafka or opening the embedded log: {@link io.streamwright.log.client.LogProvider#open}. */
+    /** Connecting to Kafka or opening the embedded log. */
     OPEN_LOG,
-    /** Creating a consumer: {@link io.streamwright.log.client.EngineLog#openReader}. */
+    /** Creating a consumer. */
     OPEN_READER,
-    /**
-     * Initializing a transactional producer, which fences earlier producers with the same transactional id: {@link
-     * io.streamwright.log.client.EngineLog#openWriter}.
-     */
+    /** Initializing a transactional producer, which fences earlier producers with the same transactional id. */
     OPEN_WRITER,
-    /**
-     * Joining the application's group: {@link io.streamwright.log.client.EngineLog#join}. If a fault fails the call after it
-     * took effect, the member leaves the group again.
-     */
+    /** Joining the application's group. If a fault fails the call after it took effect, the member leaves the group again. */
     JOIN,
-    /** Closing the client of Kafka or of the embedded log: {@link io.streamwright.log.client.EngineLog#close}. */
+    /** Closing the client of Kafka or of the embedded log. */
     CLOSE_LOG,
 
-    /** Beginning a transaction: {@link io.streamwright.log.client.TransactionalWriter#begin}. */
+    /** Beginning a transaction. */
     BEGIN,
-    /**
-     * Writing an output or changelog record in a transaction: {@link io.streamwright.log.client.TransactionalWriter#append}.
-     */
+    /** Writing an output or changelog record in a transaction. */
     APPEND,
-    /** Adding the consumed offsets to a transaction: {@link io.streamwright.log.client.TransactionalWriter#addOffsets}. */
+    /** Adding the consumed offsets to a transaction. */
     ADD_OFFSETS,
-    /**
-     * Committing a transaction: {@link io.streamwright.log.client.TransactionalWriter#commit}. An injected exception fails the
-     * returned future instead of being thrown.
-     */
+    /** Committing a transaction. An injected exception fails the returned future instead of being thrown. */
     COMMIT,
-    /**
-     * Aborting a transaction: {@link io.streamwright.log.client.TransactionalWriter#abort}. An injected exception fails the
-     * returned future instead of being thrown.
-     */
+    /** Aborting a transaction. An injected exception fails the returned future instead of being thrown. */
     ABORT,
-    /** Closing a transactional producer: {@link io.streamwright.log.client.TransactionalWriter#close}. */
+    /** Closing a transactional producer. */
     CLOSE_WRITER,
 
-    /**
-     * Polling for input records: {@link io.streamwright.log.client.LogReader#poll}. A poll of changelog topics alone counts as
-     * {@link #RESTORE} instead.
-     */
+    /** Polling for input records. A poll of changelog topics alone counts as {@link #RESTORE} instead. */
     POLL,
     /**
-     * Polling to restore a store: {@link io.streamwright.log.client.LogReader#poll} on a consumer that is assigned only topics
-     * named {@code *-changelog}. Reading a source topic that serves as a changelog counts as {@link #POLL} instead.
-     * A failed poll affects all tasks of a sub-topology that are restoring on that thread.
+     * Polling to restore a store: a poll of a consumer that is assigned only topics named {@code *-changelog}. Reading a source
+     * topic that serves as a changelog counts as {@link #POLL} instead. A failed poll affects all tasks of a sub-topology that are
+     * restoring on that thread.
      */
     RESTORE,
-    /** Closing a consumer: {@link io.streamwright.log.client.LogReader#close}. */
+    /** Closing a consumer. */
     CLOSE_READER,
 
-    /** Leaving the application's group: {@link io.streamwright.log.client.GroupMembership#close}. */
+    /** Leaving the application's group. */
     LEAVE,
 
-    /** Listing the topics: {@link io.streamwright.log.client.LogAdmin#names}. */
+    /** Listing the topics: {@link io.streamwright.log.LogTopics#names}. */
     TOPIC_NAMES,
-    /** Looking up a topic's partition count and configuration: {@link io.streamwright.log.client.LogAdmin#describe}. */
+    /** Looking up a topic's partition count and configuration: {@link io.streamwright.log.LogTopics#describe}. */
     DESCRIBE_TOPIC,
-    /** Creating a topic: {@link io.streamwright.log.client.LogAdmin#create}. */
+    /** Creating a topic: {@link io.streamwright.log.LogTopics#create}. */
     CREATE_TOPIC,
-    /** Looking up the earliest offsets of partitions: {@link io.streamwright.log.client.LogAdmin#startOffsets}. */
+    /** Looking up the earliest offsets of partitions: {@link io.streamwright.log.LogTopics#startOffsets}. */
     START_OFFSETS,
     /**
      * Looking up the last stable offsets or end offsets of partitions: {@link
-     * io.streamwright.log.client.LogAdmin#stableOffsets} and {@link io.streamwright.log.client.LogAdmin#endOffsets}.
+     * io.streamwright.log.LogTopics#stableOffsets} and {@link io.streamwright.log.LogTopics#endOffsets}.
      */
     STABLE_OFFSETS,
-    /** Fetching a group's committed offsets: {@link io.streamwright.log.client.LogAdmin#committedOffsets}. */
+    /** Fetching a group's committed offsets: {@link io.streamwright.log.LogTopics#committedOffsets}. */
     COMMITTED_OFFSETS,
     /**
      * Deleting the records before an offset, as when an internal topic is purged: {@link
-     * io.streamwright.log.client.LogAdmin#deleteRecordsBefore}.
+     * io.streamwright.log.LogTopics#deleteRecordsBefore}.
      */
     DELETE_RECORDS;
 
