@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -104,6 +106,35 @@ final class TopologyTestDriverTest {
                             .map(record -> record.value() + "@" + record.timestamp()))
                     .containsExactly("a@50", "b@57", "given@9", "c@164", "d@1000", "e@1000");
         }
+    }
+
+    @Test
+    void appConfigs_hasParsedValuesDefaultsAndCustomSettings() {
+        Map<String, Object> seen = new HashMap<>();
+        Topology topology = new Topology()
+                .addSource("source", new StringDeserializer(), new StringDeserializer(), "in")
+                .addProcessor(
+                        "reader",
+                        () -> new ContextualProcessor<String, String, Void, Void>() {
+                            @Override
+                            public void process(Record<String, String> record) {
+                                seen.putAll(context().appConfigs());
+                            }
+                        },
+                        "source");
+        Properties given = new Properties();
+        given.putAll(Map.of("poll.ms", "7", "custom", "7"));
+
+        try (var configured = new TopologyTestDriver(topology, given)) {
+            configured
+                    .createInputTopic("in", new StringSerializer(), new StringSerializer())
+                    .pipeInput("a");
+        }
+
+        assertThat(seen)
+                .containsEntry("poll.ms", 7L)
+                .containsEntry("num.standby.replicas", 0)
+                .containsEntry("custom", "7");
     }
 
     @Test
