@@ -38,7 +38,7 @@ final class QuerySettings {
                             StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT,
                             new Rule(LEVELS, value -> isLevel((String) value) ? null : "is not an allowed value")),
                     LOW,
-                    "With READ_UNCOMMITTED, a task's own code sees its uncommitted writes, and other queries wait for earlier writes to commit. Renamed code waits only if this is set explicitly."),
+                    "With READ_UNCOMMITTED, a task's own code sees its uncommitted writes, and other queries wait for the commit of earlier writes to the rows that they read."),
             new Setting(
                     StreamsConfig.QUERY_SECRET_CONFIG,
                     Values.optional(

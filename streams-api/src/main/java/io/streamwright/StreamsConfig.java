@@ -274,7 +274,7 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String INSPECT_ALLOWED_HOSTS_CONFIG = "inspect.allowed.hosts";
 
-    /** The default {@link IsolationLevel} of interactive queries. They see only committed data at either level. */
+    /** The default {@link IsolationLevel} of interactive queries. Other threads than the task's see only committed data at either level. */
     public static final String DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG =
             "default.interactive.query.isolation.level";
 

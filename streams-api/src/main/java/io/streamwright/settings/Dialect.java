@@ -46,11 +46,6 @@ public class Dialect {
         return Long.MAX_VALUE;
     }
 
-    /** Returns whether a query waits by default for the commit of earlier writes to the entries that it reads. */
-    public boolean queriesAwaitWrites() {
-        return false;
-    }
-
     /**
      * Returns whether {@code query()} treats a partition as absent until its task has opened, also before the first assignment. In
      * renamed code the result has a failure, so that a partial result does not pass for a whole one.
@@ -214,11 +209,6 @@ public class Dialect {
         @Override
         public long maxAtLeastOnceIntervalMs() {
             return 200;
-        }
-
-        @Override
-        public boolean queriesAwaitWrites() {
-            return true;
         }
 
         @Override

@@ -16,18 +16,15 @@ import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.PartitionLookups;
-import io.streamwright.loop.Clock;
 import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
-import io.streamwright.settings.Dialect;
 import io.streamwright.store.Restorer;
 import io.streamwright.store.snapshot.Bucket;
 import io.streamwright.store.snapshot.Snapshots;
-import io.streamwright.store.view.PendingWrites;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.InstanceServices;
 import io.streamwright.task.StandbyTask;
@@ -157,6 +154,8 @@ final class Engine {
         snapshots.ifPresent(opened -> cleanup.add(opened::close));
         Optional<GlobalTask> globalTask = definitions.openGlobal();
         globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading
+        globalTask.ifPresent(
+                task -> task.view().serveQueries(settings.queryLevel(), () -> {})); // it commits each batch
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
     }
 
@@ -261,35 +260,13 @@ final class Engine {
         resources.writer().offerRowsTo(new RowPicker(rowReaders));
         Task task = new TaskAssembly(settings.task().sharedBy(initialTasks), forTasks, input, topics.outputLookup())
                 .build(definitions.definition(spec, globalStores()), definitions.environment(id), resources, events);
-        if (!isolationLevelIs("READ_COMMITTED")) {
-            task.view().showOwnWrites();
-        }
-        if (queriesAwaitWrites() && !task.view().stores().isEmpty()) {
-            TransactionEvent commit = nowMs -> {
-                if (task.isRunning()) {
-                    task.requestCommit(nowMs);
-                }
-            };
-            task.view().awaitInQueries(new PendingWrites(Clock.system(), () -> events.accept(commit)));
-        }
+        task.view().serveQueries(settings.queryLevel(), () -> events.accept(_ -> {}));
         return task;
     }
 
     /** Passes a few of the rows that tasks write to the readers of their topics. */
     void showRowsTo(Map<String, ObjLongConsumer<List<LogRecord>>> readers) {
         rowReaders = readers;
-    }
-
-    private boolean queriesAwaitWrites() {
-        return Dialect.CURRENT.queriesAwaitWrites()
-                ? !isolationLevelIs("READ_COMMITTED")
-                : isolationLevelIs("READ_UNCOMMITTED");
-    }
-
-    /** Renamed code has only the settings that the user gave. */
-    private boolean isolationLevelIs(String level) {
-        Object given = settings.configs().get(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG);
-        return level.equalsIgnoreCase(String.valueOf(given).strip());
     }
 
     /**

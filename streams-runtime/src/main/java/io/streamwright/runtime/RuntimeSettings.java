@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.Serde;
@@ -65,6 +66,16 @@ record RuntimeSettings(
                 config.getLong(StreamsConfig.RETRY_BACKOFF_MS_CONFIG),
                 Jitter.twentyPercent(),
                 listener);
+    }
+
+    /** Returns the level of the queries that name none. */
+    IsolationLevel queryLevel() {
+        Object given = configs.get(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG);
+        return IsolationLevel.READ_COMMITTED
+                        .name()
+                        .equalsIgnoreCase(String.valueOf(given).strip())
+                ? IsolationLevel.READ_COMMITTED
+                : IsolationLevel.READ_UNCOMMITTED;
     }
 
     /** Returns whether the user has given a setting to the consumers that read the input. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When the {@link io.streamwright.store.spill.SpillBudget} says so, all writes so far move to disk, where later ones on the heap hide
  * them. A frozen overlay is wholly on the heap or wholly on disk.
  *
- * <p>Confined to the task's thread, except for {@link SealedWrites} and {@link SpilledWrites}.
+ * <p>Confined to the task's thread, except for {@link OverlayKeys}, {@link SealedWrites} and {@link SpilledWrites}.
  */
 public final class Overlay {
     /** The heap that a write takes beside its key and value: here, and as a table's cached update. */
@@ -47,6 +47,7 @@ public final class Overlay {
     private final SpillArea spills;
     private final SpillArea.Account account;
     private final UndoLog undo;
+    private final OverlayKeys keys;
 
     /** The headers that no value holds: those of deletions, and of a versioned store's writes. */
     private final Map<Integer, Header[]> headersById = new HashMap<>();
@@ -89,6 +90,7 @@ public final class Overlay {
         this.account = spills.newAccount();
         this.undo = undo;
         allocate(expectedKeys, expectedBytes);
+        this.keys = new OverlayKeys(arena);
     }
 
     private void allocate(int expectedKeys, long expectedBytes) {
@@ -101,6 +103,10 @@ public final class Overlay {
     /** Returns an empty overlay that expects as many writes. */
     Overlay next() {
         return new Overlay(copyOpenSlices, spills, undo, slots.size(), writes.bytes());
+    }
+
+    OverlayKeys keys() {
+        return keys;
     }
 
     /** Returns the last write of a key; null if the transaction did not write it. */
@@ -169,6 +175,7 @@ public final class Overlay {
             id = writes.add(key.get(), value);
             slots.set(slot, hash, id);
             scans.added(key.get(), id);
+            keys.added(id);
         } else {
             setValue(id, value);
             setHidden(id, false);
@@ -276,6 +283,7 @@ public final class Overlay {
             spill();
         }
         frozen = true;
+        keys.close();
     }
 
     boolean isFrozen() {
@@ -450,6 +458,8 @@ public final class Overlay {
 
     /** Like {@link #recycle}, but leaves the heap to the collector. */
     void discard() {
+        keys.decide();
+        boolean _ = keys.releaseArena();
         account.clear();
         SpilledWrites onDisk = spilled;
         if (onDisk != null) {
@@ -461,7 +471,7 @@ public final class Overlay {
     private void freeHeap() {
         account.clear();
         scans.forget();
-        if (!isQueried) {
+        if (keys.releaseArena() && !isQueried) {
             endSlices();
             slots.recycle();
             arena.recycle();

@@ -130,6 +130,7 @@ final class StoreAssembly {
                 serdeTopic(store.definition(), options.context()),
                 store.storage().store(store.name()),
                 store.bytes(),
+                store.bytes()::pendingWrites,
                 forQueries));
     }
 

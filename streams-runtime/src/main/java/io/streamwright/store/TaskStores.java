@@ -102,7 +102,7 @@ public final class TaskStores implements AutoCloseable {
         this.options = options;
         this.clock = options.clock();
         this.owner = owner;
-        this.view = new TaskView(options.taskId());
+        this.view = new TaskView(options.taskId(), owner);
         this.spills = new SpillArea(options.taskId(), options.directory(), options.spillBudget());
         this.flushes = new PeriodicFlush(storages, clock);
     }
@@ -129,7 +129,6 @@ public final class TaskStores implements AutoCloseable {
             StoreAssembly.assemble(
                     options, opened.owner, opened.storages, opened.stores, opened.customs, opened.view, opened.spills);
             opened.stores.values().forEach(store -> {
-                store.bytes().reportWritesTo(opened.view);
                 if (store.typed() instanceof SuppressionBuffer<?, ?> buffer) {
                     opened.buffers.add(buffer);
                 }
@@ -633,13 +632,15 @@ public final class TaskStores implements AutoCloseable {
      */
     public CommitInFlight committing(Map<TopicPartition, Long> consumed) {
         Map<String, CommitInFlight.Writes> writes = new HashMap<>();
+        List<OverlayKeys> awaited = new ArrayList<>();
         stores.forEach((name, store) -> {
             Overlay overlay = store.bytes().committing();
             if (overlay != null && !overlay.isEmpty()) {
                 writes.put(name, overlay.spilled().orElseGet(() -> new SealedWrites(overlay)));
+                awaited.add(overlay.keys());
             }
         });
-        var commit = new CommitInFlight(writes, Map.copyOf(consumed));
+        var commit = new CommitInFlight(writes, Map.copyOf(consumed), () -> awaited.forEach(OverlayKeys::decide));
         view.committing(commit);
         return commit;
     }

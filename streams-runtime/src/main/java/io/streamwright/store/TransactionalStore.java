@@ -15,8 +15,8 @@ import io.streamwright.store.committed.KeyWindows;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.spill.SpillArea;
 import io.streamwright.store.view.CurrentRecord;
+import io.streamwright.store.view.PendingWrites;
 import io.streamwright.store.view.StoreBytes;
-import io.streamwright.store.view.TaskView;
 import io.streamwright.topology.UndoLog;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -55,11 +55,13 @@ public class TransactionalStore implements StoreBytes {
     /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
 
+    // Volatile: read by queries.
+    private volatile List<PendingWrites> pending;
+
     /** Null until the task has a batch of records to prefetch for. */
     private @Nullable Prefetcher prefetcher;
 
     private @Nullable Follower follower;
-    private @Nullable TaskView view;
     /** The key of the last {@link #getOften}, while {@code oftenValue} is its value. */
     private @Nullable Bytes oftenKey;
 
@@ -99,6 +101,7 @@ public class TransactionalStore implements StoreBytes {
         this.undo = current.undoLog();
         this.spills = spills;
         this.open = newOverlay();
+        this.pending = List.of(open.keys());
     }
 
     private Overlay newOverlay() {
@@ -141,8 +144,9 @@ public class TransactionalStore implements StoreBytes {
         follower = derived;
     }
 
-    void reportWritesTo(TaskView queried) {
-        view = queried;
+    /** Returns the writes of the open transaction and of those before it that may be undecided, newest first. Thread-safe. */
+    List<PendingWrites> pendingWrites() {
+        return pending;
     }
 
     /** Returns the committed value of a key, ignoring uncommitted writes; null if there is none. */
@@ -177,6 +181,16 @@ public class TransactionalStore implements StoreBytes {
     }
 
     @Override
+    public void announceWrites(Supplier<List<Bytes>> keys) {
+        open.keys().announce(keys);
+    }
+
+    @Override
+    public void endAnnouncements() {
+        open.keys().endAnnouncements();
+    }
+
+    @Override
     public boolean isInOpenTransaction(Bytes key) {
         return open.find(key) != null;
     }
@@ -203,9 +217,6 @@ public class TransactionalStore implements StoreBytes {
         }
         open.put(key, value, current.timestamp(), headersOfDeletion);
         current.noteWrite(key.get().length + (value == null ? 0 : value.length));
-        if (view != null) {
-            view.written(name, key);
-        }
         if (oftenKey != null && Arrays.equals(oftenKey.get(), key.get())) {
             oftenValue = value;
         }
@@ -424,8 +435,14 @@ public class TransactionalStore implements StoreBytes {
         } finally {
             isRestoring = false;
             oftenKey = null;
-            open = newOverlay();
+            open.keys().decide();
+            reopen();
         }
+    }
+
+    private void reopen() {
+        open = newOverlay();
+        pending = List.of(open.keys());
     }
 
     /** Ends the open transaction's writes, before they go to the changelog. */
@@ -441,6 +458,7 @@ public class TransactionalStore implements StoreBytes {
         generation++;
         committing = open;
         open = open.next();
+        pending = List.of(open.keys(), committing.keys());
     }
 
     /** Preserves the snapshots of open iterators. Called before the committed entries change. */
@@ -485,7 +503,7 @@ public class TransactionalStore implements StoreBytes {
         }
         generation++;
         oftenKey = null;
-        open = newOverlay();
+        reopen();
         committing = null;
     }
 

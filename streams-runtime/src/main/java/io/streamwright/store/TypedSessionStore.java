@@ -126,6 +126,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     private KeyValueIterator<Windowed<K>, S> ofKey(K key, long earliestEndMs, long latestStartMs, boolean forward) {
         Binding<K, V> binding = binding();
         byte[] keyBytes = keyBytes(binding, key);
+        readsSessions(binding, new Keys(keyBytes, keyBytes), earliestEndMs, latestStartMs);
         Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
                 binding,
@@ -161,6 +162,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
             @Nullable K keyFrom, @Nullable K keyTo, long earliestEndMs, long latestStartMs, boolean forward) {
         Binding<K, V> binding = binding();
         Keys keys = keys(binding, keyFrom, keyTo);
+        readsSessions(binding, keys, earliestEndMs, latestStartMs);
         Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
                 binding,
@@ -173,11 +175,21 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     @Override
     public KeyValueIterator<Windowed<K>, S> findSessions(long earliestSessionEndTime, long latestSessionEndTime) {
         Binding<K, V> binding = binding();
+        readsWindows(binding, new Keys(null, null), earliestSessionEndTime, latestSessionEndTime, _ -> true);
         Times ends = times(binding, earliestSessionEndTime, latestSessionEndTime);
         return entries(
                 binding,
                 scan(binding, new Keys(null, null), ends, true),
                 stored -> ends.contain(layout().timeOf(stored)));
+    }
+
+    private void readsSessions(Binding<K, V> binding, Keys keys, long earliestEndMs, long latestStartMs) {
+        readsWindows(
+                binding,
+                keys,
+                earliestEndMs,
+                Long.MAX_VALUE,
+                stored -> SessionKey.startOf(stored.get()) <= latestStartMs);
     }
 
     /**

@@ -156,6 +156,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     private WindowStoreIterator<S> ofKey(K key, long timeFrom, long timeTo, boolean forward) {
         Binding<K, V> binding = binding();
         byte[] keyBytes = keyBytes(binding, key);
+        readsWindows(binding, new Keys(keyBytes, keyBytes), timeFrom, timeTo, _ -> true);
         Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries.OfKey<>(
                 name(),
@@ -200,6 +201,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
             @Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo, boolean forward) {
         Binding<K, V> binding = binding();
         Keys keys = keys(binding, keyFrom, keyTo);
+        readsWindows(binding, keys, timeFrom, timeTo, _ -> true);
         Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries<>(
                 name(),

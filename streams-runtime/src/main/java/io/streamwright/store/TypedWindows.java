@@ -17,6 +17,7 @@ import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
+import io.streamwright.topology.DeferredWindows;
 import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.HeldResult;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +53,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         implements StreamTimeKeeper,
                 EmissionKeeper,
                 ExpiringStore,
+                DeferredWindows<K>,
                 WindowScanOrder<K>,
                 ListedKeys<Windowed<K>>,
                 TableStore<Windowed<K>, V> {
@@ -145,6 +148,23 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
                 new Row.InWindow<>(before, window, windowKey),
                 new Row.InWindow<>(row, window, windowKey),
                 timestamp));
+    }
+
+    @Override
+    public void announceWrites(K key, List<Window> windows) {
+        Binding<K, V> binding = binding();
+        byte[] keyBytes = keyBytes(binding, key).clone(); // a serializer may reuse its array
+        WindowLayout keys = layout();
+        binding.bytes().announceWrites(() -> {
+            List<Bytes> places = new ArrayList<>();
+            windows.forEach(window -> keys.forEachPlace(windowKey(keyBytes, window), places::add));
+            return places;
+        });
+    }
+
+    @Override
+    public void endAnnouncements() {
+        binding().bytes().endAnnouncements();
     }
 
     @Override
@@ -315,9 +335,11 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     /** Returns the stored value of a window; null if it is absent or expired. */
     final byte @Nullable [] find(Binding<K, V> binding, byte[] windowKey) {
         long start = binding.meter().get().start();
+        Bytes place = layout().stored(windowKey);
+        binding.bytes().readsRows(written -> written.contains(place));
         byte[] stored = spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))
                 ? null
-                : binding.bytes().get(layout().stored(windowKey));
+                : binding.bytes().get(place);
         binding.meter().get().stop(start);
         return stored;
     }
@@ -326,6 +348,32 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     final Times times(Binding<K, V> binding, long fromMs, long toMs) {
         WindowHeader header = header(binding);
         return new Times(Math.max(fromMs, layout().firstLiveMs(header)), Math.min(toMs, header.observedMs()));
+    }
+
+    /**
+     * Names the windows that a scan is about to read. Its own ranges would not do: they cover other windows, and end at the newest that is
+     * committed.
+     *
+     * @param fromMs the lower bound that the caller gave
+     * @param toMs the upper bound that the caller gave
+     * @param inside tests the store key of a window within those times
+     */
+    final void readsWindows(Binding<K, V> binding, Keys keys, long fromMs, long toMs, Predicate<Bytes> inside) {
+        binding.bytes().readsRows(written -> {
+            Times times = new Times(Math.max(0, fromMs), toMs);
+            Predicate<Bytes> isRead = stored -> times.contain(layout().timeOf(stored))
+                    && keys.contain(layout().keyOf(stored))
+                    && inside.test(stored);
+            return times.fromMs <= toMs
+                    && inOccupiedSegments(times, written::first, part -> rangesOf(keys, part)).stream()
+                            .anyMatch(range -> written.first(range, isRead) != null);
+        });
+    }
+
+    private List<KeyRange> rangesOf(Keys keys, Times times) {
+        return keys.first != null && Arrays.equals(keys.first, keys.last)
+                ? layout().rangesOf(keys.first, times.fromMs, times.toMs)
+                : layout().ranges(keys.first, keys.last, times.fromMs, times.toMs);
     }
 
     /** Opens iterators, in iteration order, that cover at least the windows of a serialized key within {@code times}. */
@@ -358,14 +406,26 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
                 || layout().order() == WindowLayout.Order.BY_TIME) {
             return ofTimes.apply(times);
         }
+        return inOccupiedSegments(
+                times,
+                segments -> {
+                    KeyValue<Bytes, byte[]> next = binding.bytes().nearest(segments, true);
+                    return next == null ? null : next.key;
+                },
+                ofTimes);
+    }
+
+    /** Returns the key ranges for the parts of some times in which {@code first} finds a window. */
+    private List<KeyRange> inOccupiedSegments(
+            Times times, Function<KeyRange, @Nullable Bytes> first, Function<Times, List<KeyRange>> ofTimes) {
         List<KeyRange> ranges = new ArrayList<>();
         long intervalMs = layout().segmentIntervalMs();
         for (long doneMs = times.fromMs - 1; doneMs < times.toMs; ) {
-            KeyValue<Bytes, byte[]> next = binding.bytes().nearest(layout().segments(doneMs + 1, times.toMs), true);
+            Bytes next = first.apply(layout().segments(doneMs + 1, times.toMs));
             if (next == null) {
                 break;
             }
-            long startMs = layout().timeOf(next.key) / intervalMs * intervalMs;
+            long startMs = layout().timeOf(next) / intervalMs * intervalMs;
             doneMs = Math.min(times.toMs, LongMath.saturatedAdd(startMs, intervalMs - 1));
             ranges.addAll(ofTimes.apply(new Times(Math.max(times.fromMs, startMs), doneMs)));
         }

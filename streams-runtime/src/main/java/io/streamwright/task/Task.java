@@ -196,6 +196,9 @@ public final class Task {
             started = transaction.isReady();
             return started;
         }
+        if (transaction.isOpen() && view().takeCommitRequest()) { // not earlier, since a request stops the processing
+            context.requestCommit();
+        }
         if (commitIfFull(nowMs)) {
             return true;
         }

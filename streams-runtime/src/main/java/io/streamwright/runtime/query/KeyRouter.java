@@ -9,6 +9,7 @@ import io.streamwright.errors.StreamsRebalancingException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.query.RoutedCall.Route;
 import io.streamwright.store.query.KeyRead;
+import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,13 +42,17 @@ final class KeyRouter {
             String store, Supplier<KeyRead> keyRead, long maxStalenessMs, ToIntFunction<List<TaskSpec>> partitioning) {
         try {
             KeyRead read = keyRead.get();
+            boolean isFromTask = TaskView.isCalledByTask();
             stores.requireRunning(store);
             if (stores.isGlobal(store)) {
-                return List.of(Route.local(() -> local.serve(new KeyRequest(store, 0, 1, maxStalenessMs, read))));
+                return List.of(
+                        Route.local(() -> local.serve(new KeyRequest(store, 0, 1, maxStalenessMs, read, isFromTask))));
             }
             List<TaskSpec> all = stores.tasksOf(store);
             int partition = partitioning.applyAsInt(all);
-            return routes(all.get(partition).id(), new KeyRequest(store, partition, all.size(), maxStalenessMs, read));
+            return routes(
+                    all.get(partition).id(),
+                    new KeyRequest(store, partition, all.size(), maxStalenessMs, read, isFromTask));
         } catch (StreamsRebalancingException unassigned) {
             return List.of(Route.none(String.valueOf(unassigned.getMessage())));
         }

@@ -12,6 +12,7 @@ import io.streamwright.store.view.TaskView;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /** Serves routed queries from this instance's tasks, for its own callers and for its peers. Thread-safe. */
@@ -71,7 +72,8 @@ final class KeyServer {
     private static KeyResponse read(TaskView view, KeyRequest request, boolean stale) {
         Function<StateStore, List<KeyEntry>> read =
                 store -> request.read().from(((TypedStore<?, ?>) store).serialized());
-        return KeyResponse.served(
-                view.askCommitted(request.store(), stale, read).value());
+        Optional<IsolationLevel> level =
+                request.isFromTask() ? Optional.of(IsolationLevel.READ_COMMITTED) : Optional.empty();
+        return KeyResponse.served(view.ask(request.store(), stale, level, read).value());
     }
 }

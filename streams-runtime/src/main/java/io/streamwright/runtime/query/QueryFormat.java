@@ -25,6 +25,9 @@ import org.apache.kafka.common.errors.SerializationException;
 final class QueryFormat {
     private static final short VERSION = 1;
 
+    /** The optional last field of a request. */
+    private static final byte FROM_TASK = 1;
+
     private QueryFormat() {}
 
     static byte[] write(KeyRequest request) {
@@ -37,6 +40,9 @@ final class QueryFormat {
         FieldBytes.write(out, request.read().key());
         out.writeLong(request.read().fromMs());
         out.writeLong(request.read().toMs());
+        if (request.isFromTask()) {
+            out.writeByte(FROM_TASK);
+        }
         return out.toByteArray();
     }
 
@@ -67,7 +73,8 @@ final class QueryFormat {
                         in.getInt(),
                         in.getInt(),
                         in.getLong(),
-                        new KeyRead(KeyRead.Kind.valueOf(readText(in)), readRequired(in), in.getLong(), in.getLong())));
+                        new KeyRead(KeyRead.Kind.valueOf(readText(in)), readRequired(in), in.getLong(), in.getLong()),
+                        in.hasRemaining() && in.get() == FROM_TASK));
     }
 
     static KeyResponse readResponse(byte[] message) {

@@ -155,9 +155,7 @@ public final class StoreQueries {
         try {
             Function<StateStore, QueryResult<R>> run = opened -> opened.query(request.getQuery(), bound, config);
             boolean stale = tasks.isStandby(task.id());
-            return request.isolationLevel().equals(Optional.of(IsolationLevel.READ_COMMITTED))
-                    ? view.get().askCommitted(store, stale, run).value()
-                    : view.get().ask(store, stale, run).value();
+            return view.get().ask(store, stale, request.isolationLevel(), run).value();
         } catch (StreamsRebalancingException e) {
             return QueryResult.forFailure(whyNotReadable(e, request), messageOf(e));
         } catch (StateStoreMigratedException e) {

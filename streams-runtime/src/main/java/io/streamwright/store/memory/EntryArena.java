@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * address:  chunk number (16 bits), offset in the chunk (16 bits)
  * </pre>
  *
- * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe.
+ * <p>Space is never reused; the live entries are copied to a new arena instead. Not thread-safe, except that keys never change: a thread
+ * that has safely learned an address may read the keys up to it, until the arena is recycled.
  */
 public final class EntryArena {
     /**
@@ -104,8 +105,11 @@ public final class EntryArena {
                         + " bytes in memory, the most it can hold: lower statestore.uncommitted.max.bytes");
             }
             if (++lastChunk == chunks.length) {
-                chunks = Arrays.copyOf(chunks, 2 * lastChunk);
-                filled = Arrays.copyOf(filled, 2 * lastChunk);
+                byte[][] moreChunks = Arrays.copyOf(chunks, 2 * lastChunk);
+                int[] moreFilled = Arrays.copyOf(filled, 2 * lastChunk);
+                VarHandle.storeStoreFence(); // another thread that sees the copies must see their content
+                chunks = moreChunks;
+                filled = moreFilled;
             }
             int usual = Math.clamp(Math.max(bytes, expectedBytes) / 4, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES);
             chunks[lastChunk] = SPARE_CHUNKS.allocate(Math.max(size, usual));
@@ -145,6 +149,24 @@ public final class EntryArena {
                 if (state(address) != REPLACED) {
                     visitor.accept(address);
                 }
+            }
+        }
+    }
+
+    /**
+     * Like {@link #forEach}, for the entries after one address and up to another.
+     *
+     * @param after {@link #NONE} to begin with the first entry
+     */
+    void forEachAfter(int after, int last, IntConsumer visitor) {
+        for (int address = after; address != last; ) {
+            int chunk = address >>> OFFSET_BITS;
+            int end = address == NONE ? 0 : offset(address) + sizeBytes(address);
+            // The owner may still be filling the last chunk, so its count is not read.
+            boolean continues = chunk == last >>> OFFSET_BITS || end < filled[chunk];
+            address = continues ? (chunk << OFFSET_BITS) | end : (chunk + 1) << OFFSET_BITS;
+            if (state(address) != REPLACED) {
+                visitor.accept(address);
             }
         }
     }

@@ -178,6 +178,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
     /** Returns the newest version; null if there is none. */
     @Nullable
     Version newest(byte[] key) {
+        readsVersions(key, Long.MAX_VALUE);
         KeyValue<Bytes, byte[]> newest = newestChange(key);
         return newest == null ? null : version(newest, null);
     }
@@ -188,6 +189,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
      */
     @Nullable
     Version asOf(byte[] key, long timeMs) {
+        readsVersions(key, Math.max(0, timeMs));
         if (timeMs < horizonMs(header())) {
             Version newest = newest(key);
             return newest != null && newest.timestampMs() <= timeMs ? newest : null;
@@ -199,6 +201,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
 
     /** Returns the versions valid at any time in an inclusive range, oldest first. */
     List<Version> between(byte[] key, long fromMs, long toMs) {
+        readsVersions(key, Long.MAX_VALUE); // a later one ends the validity of the last
         long horizonMs = horizonMs(header());
         if (toMs < Math.max(0, horizonMs) || toMs < fromMs) {
             Version newest = toMs < fromMs ? null : newest(key);
@@ -220,6 +223,11 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
             }
         }
         return versions;
+    }
+
+    /** Keeps a query from waiting for the header, which nearly every write changes. */
+    private void readsVersions(byte[] key, long toMs) {
+        bytes.readsRows(written -> written.first(VersionedLayout.versions(key, 0, toMs)) != null);
     }
 
     private static @Nullable Version version(KeyValue<Bytes, byte[]> change, @Nullable Long validToMs) {

@@ -26,6 +26,7 @@ public final class CommitInFlight {
 
     private final Map<String, ? extends Writes> writes;
     private final Map<TopicPartition, Long> consumed;
+    private final Runnable onSuccess;
     private final Thread worker = Owner.caller();
     private final CountDownLatch decided = new CountDownLatch(1);
 
@@ -40,8 +41,11 @@ public final class CommitInFlight {
      *
      * @param writes by store
      * @param consumed the input offsets that it commits
+     * @param onSuccess called, on any thread, once queries read these writes
      */
-    public CommitInFlight(Map<String, ? extends Writes> writes, Map<TopicPartition, Long> consumed) {
+    public CommitInFlight(
+            Map<String, ? extends Writes> writes, Map<TopicPartition, Long> consumed, Runnable onSuccess) {
+        this.onSuccess = onSuccess;
         this.writes = writes;
         this.consumed = consumed;
     }
@@ -58,6 +62,9 @@ public final class CommitInFlight {
     public void decide(boolean isSuccess) {
         hasSucceeded = isSuccess;
         decided.countDown();
+        if (isSuccess) {
+            onSuccess.run();
+        }
     }
 
     boolean hasSucceeded() {

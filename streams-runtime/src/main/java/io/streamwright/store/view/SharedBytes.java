@@ -4,8 +4,10 @@ import io.streamwright.KeyValue;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.StoreMeter;
 import io.streamwright.store.committed.KeyRange;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -84,6 +86,16 @@ public record SharedBytes(String name, StoreBytes transactional, Owner owner, Ta
     @Override
     public void requireWritable() {
         transactional.requireWritable();
+    }
+
+    @Override
+    public void announceWrites(Supplier<List<Bytes>> keys) {
+        transactional.announceWrites(keys);
+    }
+
+    @Override
+    public void endAnnouncements() {
+        transactional.endAnnouncements();
     }
 
     @Override

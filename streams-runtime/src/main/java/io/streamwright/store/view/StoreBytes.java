@@ -3,7 +3,10 @@ package io.streamwright.store.view;
 import io.streamwright.KeyValue;
 import io.streamwright.metrics.StoreMeter;
 import io.streamwright.store.committed.KeyRange;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -57,6 +60,22 @@ public interface StoreBytes {
         try (StoreIterator entries = iterate(range, forward)) {
             return entries.isValid() ? KeyValue.pair(entries.key(), entries.value()) : null;
         }
+    }
+
+    /**
+     * Names the rows that a query reads, as a test of the keys that a transaction has written. A store calls this if its reads also touch
+     * metadata or other rows, or depend on them. From the first call on, the query waits for the named rows alone.
+     */
+    default void readsRows(Predicate<WrittenKeys> areWritten) {}
+
+    /** Makes queries treat keys as written by the open transaction, until {@link #endAnnouncements}. Any thread may call the supplier. */
+    default void announceWrites(Supplier<List<Bytes>> keys) {
+        requireWritable();
+    }
+
+    /** Notes that the announced keys were written. */
+    default void endAnnouncements() {
+        requireWritable();
     }
 
     /** Returns whether the open transaction wrote a key. */

@@ -5,11 +5,13 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.KeyRange;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +37,10 @@ final class StoreView implements StoreBytes, AutoCloseable {
     /** Whether the store's task was closed, after which reads throw {@code StateStoreMigratedException}. */
     private boolean shut;
 
-    private @Nullable PendingWrites pending;
-    private long lastWriter;
+    /** For each read, the test whether a transaction has written any of its entries. */
+    private final List<Predicate<WrittenKeys>> reads = new ArrayList<>();
+
+    private boolean hasNamedRows;
     private CommitInFlight.@Nullable Writes undecided;
     private boolean hasTouchedUndecided;
 
@@ -60,14 +64,14 @@ final class StoreView implements StoreBytes, AutoCloseable {
         this.onRelease = onRelease;
     }
 
-    /** Makes the following reads count for {@link #lastWriter}. */
-    synchronized void watch(PendingWrites writes) {
-        pending = writes;
-    }
-
-    /** Returns the last transaction that may have written an entry that was read. */
-    synchronized long lastWriter() {
-        return lastWriter;
+    /** Returns whether a transaction has written an entry that was read. */
+    boolean hasRead(PendingWrites writes) {
+        List<Predicate<WrittenKeys>> tests;
+        synchronized (this) {
+            tests = List.copyOf(reads);
+        }
+        // Without the monitor, which the worker needs to shut this view.
+        return !tests.isEmpty() && writes.match(keys -> tests.stream().anyMatch(test -> test.test(keys)));
     }
 
     /** Makes the following reads count for {@link #hasTouchedUndecided}. */
@@ -80,24 +84,32 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return hasTouchedUndecided;
     }
 
-    /** Begins a read of one key, or of any number if it is null. */
-    private void beginRead(@Nullable Bytes key) {
+    private void beginRead(Predicate<WrittenKeys> isWritten) {
         requireUsable();
-        if (pending != null) {
-            lastWriter = Math.max(lastWriter, pending.lastWriter(store, key));
+        if (!hasNamedRows) {
+            reads.add(isWritten);
         }
     }
 
     @Override
+    public synchronized void readsRows(Predicate<WrittenKeys> areWritten) {
+        if (!hasNamedRows) {
+            reads.clear();
+            hasNamedRows = true;
+        }
+        reads.add(areWritten);
+    }
+
+    @Override
     public synchronized byte @Nullable [] get(Bytes key) {
-        beginRead(key);
+        beginRead(keys -> keys.contains(key));
         hasTouchedUndecided |= undecided != null && undecided.touch(key);
         return snapshot.get(key);
     }
 
     @Override
     public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
-        beginRead(null);
+        beginRead(keys -> keys.first(range) != null);
         hasTouchedUndecided |= undecided != null && undecided.touch(range);
         ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), IteratorCallSite.find());
         iterators.add(iterator);
@@ -106,7 +118,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
 
     @Override
     public synchronized long approximateEntries() {
-        beginRead(null);
+        beginRead(_ -> true);
         hasTouchedUndecided |= undecided != null && undecided.touch(KeyRange.ALL);
         return snapshot.approximateEntries();
     }

@@ -4,9 +4,11 @@ import io.streamwright.errors.StateStoreMigratedException;
 import io.streamwright.errors.StateStoreRestoringException;
 import io.streamwright.errors.StreamsRebalancingException;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.CommittedSnapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,13 +22,17 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes one task's stores to queries: their committed content, with a {@link CommitInFlight} that has succeeded. Only code that the task
- * itself is running can see uncommitted writes. Code that any task is running waits for no commit.
+ * Exposes one task's stores to queries: their committed content, with a {@link CommitInFlight} that has succeeded.
+ *
+ * <p><b>Rule: at the level READ_UNCOMMITTED, a query finds the writes that were made before it.</b> A thread that has seen any effect of a
+ * record thus finds that record's writes, as in Kafka Streams. Code that the task itself is running reads them directly. Other threads wait
+ * for their commit, but only if they have read a row that is uncommitted. Code that any task is running waits for no commit, since two tasks
+ * could wait for each other.
  *
  * <p>Thread-safe. The worker takes the write lock once per commit, never per record. A query takes a snapshot under the
  * read lock and reads it without the lock, so the result and its offsets reflect the same commit.
@@ -36,14 +42,15 @@ public final class TaskView {
     private static final ThreadLocal<@Nullable TaskView> RUNNING = new ThreadLocal<>();
 
     private final TaskId task;
+    private final Owner owner;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<String, ViewedStore> stores = new ConcurrentHashMap<>();
     private final Map<String, Catchup> restoring = new ConcurrentHashMap<>();
     private final Set<StoreView> views = ConcurrentHashMap.newKeySet();
     private final Set<FollowedStore> followed = ConcurrentHashMap.newKeySet();
     // Set before the view is available to queries.
-    private Optional<PendingWrites> pending = Optional.empty();
-    private boolean showsOwnWrites;
+    private IsolationLevel defaultLevel = IsolationLevel.READ_COMMITTED;
+    private QueryWaits waits = newWaits(() -> {});
 
     // Volatile: set by the worker without the lock. It is cleared under the lock when its writes are applied.
     private volatile @Nullable CommitInFlight inFlight;
@@ -52,8 +59,14 @@ public final class TaskView {
     private Map<TopicPartition, Long> consumed = Map.of();
     private Map<TopicPartition, Long> wanted = Map.of();
 
-    public TaskView(TaskId task) {
+    /** Creates a view without stores. {@code owner} has the thread that writes them. */
+    public TaskView(TaskId task, Owner owner) {
         this.task = task;
+        this.owner = owner;
+    }
+
+    private static QueryWaits newWaits(Runnable wakeTask) {
+        return new QueryWaits(Clock.system(), Duration.ofMillis(CommitInFlight.MAX_WAIT_MS), wakeTask);
     }
 
     private enum Status {
@@ -83,14 +96,19 @@ public final class TaskView {
         stores.put(store.name(), store);
     }
 
-    /** Makes queries wait for these writes. Must be called before the view is available to queries. */
-    public void awaitInQueries(PendingWrites writes) {
-        pending = Optional.of(writes);
+    /**
+     * Sets the level of the queries that name none. Must be called before the view is available to queries.
+     *
+     * @param wakeTask makes the task call {@link #takeCommitRequest} soon; called by a query's thread, and must not block
+     */
+    public void serveQueries(IsolationLevel level, Runnable wakeTask) {
+        defaultLevel = level;
+        waits = newWaits(wakeTask);
     }
 
-    /** Lets the task's own code see uncommitted writes. Must be called before the view is available to queries. */
-    public void showOwnWrites() {
-        showsOwnWrites = true;
+    /** Returns whether a query has begun to wait for the commit of the open transaction since the last call. */
+    public boolean takeCommitRequest() {
+        return waits.takeCommitRequest();
     }
 
     /** Makes a call to the task, during which this thread's queries come from the task's own code. */
@@ -113,7 +131,6 @@ public final class TaskView {
     /** Notes that the open transaction has ended its writes. */
     public void sealed() {
         inFlight = null;
-        pending.ifPresent(PendingWrites::sealed);
     }
 
     /** Notes that the task has discarded its writes. Queries may have seen those of a successful commit, so they stay until {@link #caughtUp}. */
@@ -121,14 +138,6 @@ public final class TaskView {
         CommitInFlight commit = inFlight;
         if (commit != null && !commit.hasSucceeded()) {
             inFlight = null;
-        }
-        pending.ifPresent(PendingWrites::discarded);
-    }
-
-    /** Records a write of the open transaction. */
-    public void written(String store, Bytes key) {
-        if (pending.isPresent()) {
-            pending.get().written(store, key);
         }
     }
 
@@ -158,7 +167,6 @@ public final class TaskView {
             consumed = next;
             inFlight = null;
         });
-        pending.ifPresent(PendingWrites::committed);
     }
 
     /**
@@ -202,7 +210,6 @@ public final class TaskView {
      */
     public Map<String, List<String>> close() {
         write(() -> status = Status.CLOSED);
-        pending.ifPresent(PendingWrites::discarded);
         // No view can be added from here on.
         Map<String, List<String>> forgotten = new TreeMap<>();
         for (StoreView view : views) {
@@ -217,6 +224,11 @@ public final class TaskView {
     }
 
     // ---- called by any thread
+
+    /** Returns whether the calling thread is running the code of any task. */
+    public static boolean isCalledByTask() {
+        return RUNNING.get() != null;
+    }
 
     /** Returns the progress of the stores that are known to be restoring, by name. */
     public Map<String, Catchup> restoring() {
@@ -284,8 +296,7 @@ public final class TaskView {
     }
 
     /**
-     * Runs a query on a committed snapshot of a store. If it has read entries with {@link PendingWrites}, or with those of
-     * the commit in flight, it runs once more when they are committed.
+     * Runs a query at the default level. If it has read rows for whose commit it must wait, it runs once more after that.
      *
      * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
      * @param query the query. Its store argument is valid only during the call; iterators that it returns keep the
@@ -299,10 +310,10 @@ public final class TaskView {
         return this.<R>read(store, stale, typed(store, query));
     }
 
-    /** Like {@link #ask}, but hides uncommitted writes also from the task's own code. */
-    public <R extends @Nullable Object> PositionedResult<R> askCommitted(
-            String store, boolean stale, Function<? super StateStore, R> query) {
-        return this.<R>readCommitted(named(store), stale, typed(store, query));
+    /** Like {@link #ask(String, boolean, Function)}, at another level if one is given. */
+    public <R extends @Nullable Object> PositionedResult<R> ask(
+            String store, boolean stale, Optional<IsolationLevel> level, Function<? super StateStore, R> query) {
+        return this.<R>read(named(store), stale, level.orElse(defaultLevel), typed(store, query));
     }
 
     private <R extends @Nullable Object> Function<StoreBytes, R> typed(
@@ -326,23 +337,45 @@ public final class TaskView {
      *     {@link #ask}
      */
     <R extends @Nullable Object> PositionedResult<R> read(String store, boolean stale, Function<StoreBytes, R> query) {
-        return showsOwnWrites && RUNNING.get() == this
-                ? this.<R>readOwnWrites(named(store), stale, query)
-                : this.<R>readCommitted(named(store), stale, query);
+        return this.<R>read(named(store), stale, defaultLevel, query);
     }
 
-    private <R extends @Nullable Object> PositionedResult<R> readCommitted(
-            ViewedStore asked, boolean stale, Function<StoreBytes, R> query) {
+    private <R extends @Nullable Object> PositionedResult<R> read(
+            ViewedStore asked, boolean stale, IsolationLevel level, Function<StoreBytes, R> query) {
+        boolean findsEarlierWrites = level == IsolationLevel.READ_UNCOMMITTED;
+        if (findsEarlierWrites && RUNNING.get() == this) {
+            return this.<R>readOwnWrites(asked, stale, query);
+        }
         long untilMs = Clock.system().monotonicMs() + CommitInFlight.MAX_WAIT_MS;
-        long visible = pending.map(PendingWrites::lastDecided).orElse(0L);
+        boolean mayWait = !isCalledByTask();
+        // Before the snapshot, which then has all other writes.
+        List<PendingWrites> pending = mayWait && findsEarlierWrites ? undecidedWrites(asked) : List.of();
         Taken first = take(asked, stale);
-        pending.ifPresent(first.view()::watch);
         PositionedResult<R> result = TaskView.<R>run(first.view(), query);
-        if (RUNNING.get() != null || !(awaitPending(first.view(), visible) || first.awaitCommit(untilMs))) {
+        if (!mayWait || !(awaitPending(first.view(), pending) || first.awaitCommit(untilMs))) {
             return result;
         }
         first.view().abandon();
         return TaskView.<R>run(take(asked, stale).view(), query);
+    }
+
+    /** Returns none during a restore, and to the thread that would have to commit them. */
+    private List<PendingWrites> undecidedWrites(ViewedStore store) {
+        return owner.isAnotherThread() && isCurrent()
+                ? store.pending().get().stream()
+                        .filter(writes -> !writes.isDecided())
+                        .toList()
+                : List.of();
+    }
+
+    /** Waits for the newest transaction that has written a row which was read, and returns whether there is one that is now decided. */
+    private boolean awaitPending(StoreView read, List<PendingWrites> newestFirst) {
+        for (PendingWrites writes : newestFirst) {
+            if (read.hasRead(writes)) {
+                return waits.await(writes);
+            }
+        }
+        return false;
     }
 
     private <R extends @Nullable Object> PositionedResult<R> readOwnWrites(
@@ -354,12 +387,6 @@ public final class TaskView {
             lock.readLock().unlock();
         }
         return new PositionedResult<>(query.apply(new OwnWrites(store.name(), store.transactional())), consumed());
-    }
-
-    private boolean awaitPending(StoreView read, long visible) {
-        return pending.isPresent()
-                && read.lastWriter() > visible
-                && pending.get().await(read.lastWriter());
     }
 
     private static <R extends @Nullable Object> PositionedResult<R> run(

@@ -1,7 +1,7 @@
 /**
  * Internal: read access to a task's committed state from threads other than its worker.
  *
- * <p>Queries never wait for record processing, and the worker waits for a query only while it takes a snapshot between
+ * <p>A query waits only for the commit of rows that it reads, and the worker waits for a query only while it takes a snapshot between
  * two commits. The worker commits and closes; any thread may query. May use {@code store.committed} and the public
  * packages.
  */

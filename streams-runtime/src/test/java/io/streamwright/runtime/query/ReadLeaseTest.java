@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.client.SoleMembership;
 import io.streamwright.loop.ManualClock;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.query.KeyRead;
 import io.streamwright.store.view.TaskView;
@@ -86,7 +87,7 @@ final class ReadLeaseTest {
     }
 
     private final class Member implements SoleMembership {
-        private final TaskView task = new TaskView(new TaskId(0, 0));
+        private final TaskView task = new TaskView(new TaskId(0, 0), new Owner("stores"));
         private final ReadLease lease = new ReadLease(this, Runnable::run, clock);
         private String id = "first";
         private Runnable coordinator = () -> {};
@@ -104,7 +105,8 @@ final class ReadLeaseTest {
         Optional<String> refusal(long maxStalenessMs) {
             return lease.refusal(
                     task,
-                    new KeyRequest("store", 0, 1, maxStalenessMs, new KeyRead(KeyRead.Kind.VALUE, new byte[0], 0, 0)));
+                    new KeyRequest(
+                            "store", 0, 1, maxStalenessMs, new KeyRead(KeyRead.Kind.VALUE, new byte[0], 0, 0), false));
         }
 
         @Override

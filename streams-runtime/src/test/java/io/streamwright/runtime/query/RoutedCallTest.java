@@ -55,8 +55,8 @@ final class RoutedCallTest {
 
     @Test
     void firstVersionOfTheFormat_isStillWrittenAndAnyCutIsRefused() {
-        byte[] request =
-                QueryFormat.write(new KeyRequest("s", 1, 2, 3, new KeyRead(KeyRead.Kind.VALUE, new byte[] {9}, 4, 5)));
+        byte[] request = QueryFormat.write(
+                new KeyRequest("s", 1, 2, 3, new KeyRead(KeyRead.Kind.VALUE, new byte[] {9}, 4, 5), false));
         assertThat(request)
                 .asHexString()
                 .isEqualTo("0001" + "0000000173" + "0000000100000002" + "0000000000000003" + "0000000556414C5545"

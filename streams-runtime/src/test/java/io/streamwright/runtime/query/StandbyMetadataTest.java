@@ -9,6 +9,7 @@ import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.state.HostInfo;
 import io.streamwright.store.view.TaskView;
@@ -35,7 +36,7 @@ final class StandbyMetadataTest {
         tasks.allTasks(ids.stream().map(id -> new TaskSpec(id, part, Map.of())).toList());
         tasks.assigned(
                 new MemberAssignment(Set.of(), Set.copyOf(ids), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), ""));
-        tasks.opened(new TaskView(ids.get(0)));
+        tasks.opened(new TaskView(ids.get(0), new Owner("stores")));
         var metadata = new MetadataQueries(null, tasks, new Running(), "app", HostInfo.unavailable());
         var workers = List.of(new WorkerTasks("one", List.of(), Set.of()), new WorkerTasks("two", List.of(), Set.of()));
 

@@ -76,7 +76,7 @@ final class SliceCounts<K, V extends @Nullable Object> {
                 lastWindows = List.copyOf(windows.windowsFor(record.timestamp()).values());
             }
             count = new Count<>(key, lastWindows);
-            rows.checkKey(key, count.windows.getFirst());
+            rows.deferredWindows().announceWrites(key, count.windows);
             held.put(cell, count);
             notes.countCachedUpdate();
             notes.addDeferredBytes(bytesPerCount);
@@ -106,6 +106,7 @@ final class SliceCounts<K, V extends @Nullable Object> {
                     count::held,
                     () -> notes.withOrigin(Optional.ofNullable(count.origin), count.timestamp, () -> add(count)));
         }
+        rows.deferredWindows().endAnnouncements();
     }
 
     private void add(Count<K> count) {

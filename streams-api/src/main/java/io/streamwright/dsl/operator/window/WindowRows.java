@@ -13,6 +13,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DeferredWindows;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +114,9 @@ final class WindowRows<K, V extends @Nullable Object, A> {
                         + closeMs);
     }
 
-    /** Throws if the store cannot serialize a key. */
-    void checkKey(K key, Window window) {
-        var _ = rows.row(new Windowed<>(key, window));
+    @SuppressWarnings("unchecked") // the store has these keys
+    DeferredWindows<K> deferredWindows() {
+        return (DeferredWindows<K>) store;
     }
 
     /** Returns whether updates are forwarded only at commit. */
