@@ -228,10 +228,9 @@ final class TableDescriptions {
                 }
 
                 @Override
-                public @Nullable ValueAndTimestamp<Object> findGiven(
-                        Object key, String store, @Nullable ValueAndTimestamp<Object> row) {
-                    try (var given = lookup.get().openGiven(context, store, row)) {
-                        return given.find(key);
+                public @Nullable ValueAndTimestamp<Object> findGiven(Object key, Given given) {
+                    try (var assumed = lookup.get().openGiven(context, given)) {
+                        return assumed.find(key);
                     }
                 }
 

@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Keys of one store for which some outputs may have other rows than their tables.
  *
- * @param store it need not exist any more
+ * @param store it need not exist any more. Behind a filter or join without a store, it is the one that has taken the place of that
  * @param outputs empty until the next start if a restore does not know them
  * @param topic has the keys
  * @param ranges where it has them, by the partition of the store
@@ -49,6 +49,10 @@ public record Correction(
 
     public Correction withOutputs(Set<String> others) {
         return new Correction(kind, store, layout, others, topic, ranges);
+    }
+
+    public Correction withStore(String other) {
+        return new Correction(kind, other, layout, outputs, topic, ranges);
     }
 
     String toLine() {

@@ -161,8 +161,8 @@ final class Engine {
 
     private void connectSources(TaskAccess task) {
         TaskEdits.connectFormerRows(task);
-        definitions.fills().connect(task);
         definitions.connectCorrections(task);
+        definitions.fills().connect(task);
         TaskReplays.connect(replays, task);
         TaskEdits.connect(task);
         task.addKeeper(new HeldRecords(task, services.topology()));

@@ -38,7 +38,11 @@ final class KeyDifference {
         FORMER,
         SAVED,
         /** The key counts as different, whatever its rows. */
-        DOUBTFUL
+        CHANGED,
+        /** It counts as different, and may have had a former row that is not added. */
+        DOUBTFUL,
+        /** It counts as different, and this row may have replaced the former one. */
+        POSSIBLY_FORMER
     }
 
     /** Adds a changelog record. Of each key and side, the last one counts. */
@@ -83,6 +87,7 @@ final class KeyDifference {
         private OptionalLong former = OptionalLong.empty();
         private byte @Nullable [] formerValue;
         private long saved = StaleKey.hashOf(null);
+        private boolean isChanged;
         private boolean isDoubtful;
         private long timestamp;
         private Header[] headers = LogRecord.NO_HEADERS;
@@ -103,14 +108,20 @@ final class KeyDifference {
                             : null;
                 }
                 case SAVED -> saved = value;
+                case CHANGED -> isChanged = true;
                 case DOUBTFUL -> isDoubtful = true;
+                case POSSIBLY_FORMER -> {
+                    isDoubtful = true;
+                    former = OptionalLong.empty();
+                    formerValue = null;
+                }
             }
         }
 
         Optional<StaleKey> ifDifferent(Bytes key) {
             long value = former.orElse(StaleKey.hashOf(null));
-            return isDoubtful || value != saved
-                    ? Optional.of(new StaleKey(
+            return isChanged || isDoubtful || value != saved
+                    ? Optional.of(StaleKey.noted(
                             0,
                             key.get(),
                             headers,

@@ -75,7 +75,7 @@ final class RestorePlan {
 
     final SavedInputs retained;
 
-    private final Preflight check;
+    final Preflight check;
     private final ApplicationLog target;
     private final LogAdmin topics;
     private final RestoreOptions options;

@@ -4,15 +4,18 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.streamwright.StreamsConfig;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Preflight;
+import io.streamwright.change.command.Question;
 import io.streamwright.change.correct.StaleKey;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.KeyLayout;
+import io.streamwright.control.OutputTopic;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
@@ -27,6 +30,7 @@ import io.streamwright.loop.Clock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,7 +52,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes the keys that the tasks must correct in the outputs after a restore. An obstacle is a warning, and never stops the restore.
+ * Notes the keys that the tasks must correct in the outputs after a restore. An obstacle is a warning, and never stops the restore. It only
+ * asks before keys get tombstones that may be another producer's.
  *
  * <p><b>Invariant: an output differs from its table only in the keys of the recorded corrections.</b> So those are recorded with the
  * restore's mark, before any changelog is deleted, and include the ones that were still owed. Confined to one thread.
@@ -68,6 +74,9 @@ final class RestoredOutputs implements AutoCloseable {
     private final List<Unwritten> unwritten = new ArrayList<>();
 
     private final Set<String> uncorrected = new TreeSet<>();
+
+    /** The stores whose keys count as the application's, also where their former rows are unknown. */
+    private final Set<String> acceptedStores = new HashSet<>();
 
     /** Why keys could not be noted. */
     private final Set<String> failures = new TreeSet<>();
@@ -114,6 +123,7 @@ final class RestoredOutputs implements AutoCloseable {
                 attempt(outputsOf(store), () -> compare(store));
             }
         }
+        plan.check.conclude();
         // Reading the input again brings a table without a store up to date, but going forward does not. Other
         // obstacles can hide such a table.
         boolean goesForward = plan.goesForward();
@@ -201,6 +211,28 @@ final class RestoredOutputs implements AutoCloseable {
         }
         if (own.isEmpty() || !correctable.isEmpty()) {
             add(name, layout.withTypeOf(formerLayout), correctable, files);
+        }
+        if (former != null && !former.hasOwnChangelog() && plan.inventory.mark().isEmpty()) {
+            askAboutUnknownRows(name, Sets.filter(correctable, this::needsFormerRows), files);
+        }
+    }
+
+    private boolean needsFormerRows(String output) {
+        OutputTopic topic = before.outputTopics().get(output);
+        return Objects.requireNonNull(described().get(output)).mayOmitKeys()
+                && (topic == null || topic.obstacle().isEmpty());
+    }
+
+    private void askAboutUnknownRows(String store, Set<String> outputs, Map<Integer, RecordFile> notes) {
+        if (!outputs.isEmpty() && comparison().lacksFormerRows(notes.values())) {
+            acceptedStores.add(store);
+            plan.check.ask(
+                    Question.OTHER_PRODUCERS,
+                    "the source topic of store " + store + " no longer tells which rows the outputs " + outputs
+                            + " have got, so a correction may delete a key that the application has never written."
+                            + " If no other producer writes them, or "
+                            + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG
+                            + " will list them");
         }
     }
 
@@ -311,6 +343,12 @@ final class RestoredOutputs implements AutoCloseable {
         if (!acls.missingAcls().isEmpty()) {
             throw new SavepointException("this user lacks WRITE on topic " + notes.topic());
         }
+        UnaryOperator<LogRecord> stamped = note -> {
+            LogRecord written = acceptedStores.contains(keys.store)
+                    ? StaleKey.ofNote(note).accepted().toNote()
+                    : note;
+            return new LogRecord(0, Clock.system().nowMs(), written.key(), written.value(), written.headers());
+        };
         Map<Integer, Correction.Range> ranges = new HashMap<>();
         keys.files.forEach((number, file) -> {
             long startOffset = Math.max(
@@ -318,10 +356,7 @@ final class RestoredOutputs implements AutoCloseable {
                     Objects.requireNonNull(
                             target.log().topics().endOffsets(Set.of(notes)).get(notes)));
             writtenBelow = appender.append(
-                    visitor -> file.forEach(
-                            comparison().scratch().path(),
-                            note -> visitor.accept(new LogRecord(
-                                    0, Clock.system().nowMs(), note.key(), note.value(), note.headers()))),
+                    visitor -> file.forEach(comparison().scratch().path(), note -> visitor.accept(stamped.apply(note))),
                     file.records(),
                     notes);
             ranges.put(number, new Correction.Range(startOffset, writtenBelow));

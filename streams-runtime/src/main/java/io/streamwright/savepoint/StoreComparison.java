@@ -1,12 +1,15 @@
 package io.streamwright.savepoint;
 
 import io.streamwright.change.command.ApplicationLog;
+import io.streamwright.change.correct.StaleKey;
+import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.savepoint.KeyDifference.Side;
 import io.streamwright.task.graph.SkippedOffsets;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +55,8 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
                 addSourceRows(name, new TopicPartition(former.topic(), number), hasSameTopic, keys);
             }
             if (saved != null && !saved.hasOwnChangelog() && !hasSameTopic) {
-                scan(new TopicPartition(saved.topic(), number), 0, row -> keys.add(Side.DOUBTFUL, row));
+                Side side = ofSaved == Side.SAVED ? Side.CHANGED : Side.DOUBTFUL;
+                scan(new TopicPartition(saved.topic(), number), 0, row -> keys.add(side, row));
             }
         }
         return keys.finish();
@@ -61,7 +65,8 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
     /** Behind a filter or join, only the former value shows whether an output has got the row. */
     private boolean needsValues(String store) {
         return plan.inventory.deployment().outputs().orElse(Map.of()).values().stream()
-                .anyMatch(output -> output.mayOmitKeys() && output.stores().contains(store));
+                .anyMatch(output ->
+                        output.mayOmitKeys() && output.storesAndBuffers().contains(store));
     }
 
     /**
@@ -72,17 +77,44 @@ record StoreComparison(Savepoint savepoint, RestorePlan plan, DraftDirectory scr
         OffsetAndMetadata former = plan.inventory.offsets().getOrDefault(source, new OffsetAndMetadata(Long.MAX_VALUE));
         OffsetAndMetadata saved = isSaved ? restoredOffset(source) : new OffsetAndMetadata(0);
         long fromOffset = SkippedOffsets.commonBelow(former, saved, store, source);
-        if (fromOffset < Math.max(former.offset(), saved.offset())) {
-            LongPredicate mayLack = SkippedOffsets.possiblySkippedAt(former, store, source);
-            scan(source, fromOffset, row -> {
-                keys.add(Side.DOUBTFUL, row);
-                if (row.offset() < former.offset()
-                        && plan.inventory.offsets().containsKey(source)
-                        && !mayLack.test(row.offset())) {
-                    keys.add(Side.FORMER, row);
-                }
-            });
+        if (fromOffset >= Math.max(former.offset(), saved.offset())) {
+            return;
         }
+        boolean wasRead = plan.inventory.offsets().containsKey(source);
+        boolean readsAll = needsValues(store);
+        Side ofChanged =
+                readsAll && wasRead && !mayLackFormerRows(source, former.offset()) ? Side.CHANGED : Side.DOUBTFUL;
+        LongPredicate lacks = SkippedOffsets.skippedAt(former, store, source);
+        LongPredicate mayLack = SkippedOffsets.possiblySkippedAt(former, store, source);
+        scan(source, readsAll ? 0 : fromOffset, row -> {
+            if (row.offset() >= fromOffset) {
+                keys.add(ofChanged, row);
+            }
+            if (wasRead && row.offset() < former.offset() && !lacks.test(row.offset())) {
+                keys.add(mayLack.test(row.offset()) ? Side.POSSIBLY_FORMER : Side.FORMER, row);
+                if (row.offset() < fromOffset) {
+                    keys.add(Side.SAVED, row);
+                }
+            }
+        });
+    }
+
+    /** Returns whether an unread record of a source may have replaced a row that the outputs have had. */
+    private boolean mayLackFormerRows(TopicPartition source, long committedOffset) {
+        ApplicationLog target = plan.inventory.application();
+        return target.partitionsOf(Set.of(source.topic())).contains(source)
+                && RetainedInput.at(target.log(), source, committedOffset).mayLackRowsBelow();
+    }
+
+    /** Returns whether some notes tell nothing of their former rows. */
+    boolean lacksFormerRows(Collection<RecordFile> notes) {
+        var isFound = new AtomicBoolean();
+        notes.forEach(file -> file.forEach(scratch.path(), note -> {
+            if (StaleKey.ofNote(note).formerHash().isEmpty()) {
+                isFound.set(true);
+            }
+        }));
+        return isFound.get();
     }
 
     private OffsetAndMetadata restoredOffset(TopicPartition input) {

@@ -17,6 +17,7 @@ import io.streamwright.state.spec.SessionStoreSpec;
 import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.state.spec.WindowStoreSpec;
+import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.versioned.VersionedStore;
 import io.streamwright.store.window.KeyForm;
 import io.streamwright.store.window.SessionKey;
@@ -146,6 +147,14 @@ public final class RowEdits {
     public static @Nullable Object valueIn(StateStore table, byte[] value, long timestamp, Header[] headers) {
         StoreSerdes<?, ?> serdes = ((TypedStore<?, ?>) table).binding().serdes();
         return serdes.valueIn(serdes.layout().encode(value, timestamp, headers));
+    }
+
+    /** Deserializes the row that a suppression had last emitted, from the changelog record of an update that waits in its buffer. */
+    public static @Nullable Object emittedIn(StateStore buffer, byte[] update) {
+        byte[] prior = BufferedUpdate.of(update).prior();
+        return prior == null
+                ? null
+                : ((TypedStore<?, ?>) buffer).binding().serdes().readValue(prior);
     }
 
     /** Deserializes an edit for its store. Returns nothing if it deletes a row that is gone already, or its window has expired. */

@@ -23,6 +23,7 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.spill.SpillArea;
+import io.streamwright.store.spill.SpillingBytes;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.CommitInFlight;
 import io.streamwright.store.view.StoreBytes;
@@ -573,6 +574,11 @@ public final class TaskStores implements AutoCloseable {
         var map = new SpillingUpdateMap<K, V>(spills);
         updateMaps.add(map);
         return map;
+    }
+
+    /** Returns an empty map that no transaction covers. The caller must clear it before the stores close. */
+    public SpillingBytes newScratchMap() {
+        return new SpillingBytes(spills);
     }
 
     /** Frees the record caches and update maps, whose processors have closed. */

@@ -19,6 +19,7 @@ public enum Question {
     LATER_ROWS,
     MISPLACED,
     OTHER_READER,
+    OTHER_PRODUCERS,
     EMPTY_STORE,
     NO_CHANGELOG,
     UNEVEN,

@@ -91,13 +91,10 @@ public final class CorrectionFeed {
     }
 
     private void announce(String output) {
-        String text = "output " + output + " gets corrections once the application has caught up. They "
-                + Correction.conditions(output);
-        if (Objects.requireNonNull(paths.get(output)).mayOmitKeys()) {
-            LOG.warn("{}. Keys that a filter or join without a store keeps from it can get tombstones too", text);
-        } else {
-            LOG.info("{}", text);
-        }
+        LOG.info(
+                "output {} gets corrections once the application has caught up. They {}",
+                output,
+                Correction.conditions(output));
     }
 
     /** The output gets its warning when the corrections end. */
@@ -118,14 +115,12 @@ public final class CorrectionFeed {
                 task.definition().subTopology(),
                 task.context().environment().taskId());
         if (!parts.isEmpty()) {
-            var source = new TaskCorrections(
+            TaskCorrections.connect(
                     own.id(),
                     parts,
                     task,
                     nowMs -> current.isEmpty() || backlog.get().isProcessed(nowMs, background),
                     (part, offset) -> BoundedLookup.send(reads, () -> read(part, offset)));
-            task.addKeeper(source);
-            task.addSource(source);
         }
     }
 
@@ -262,5 +257,14 @@ public final class CorrectionFeed {
     }
 
     /** The share of one task and output in a correction. */
-    record Part(Correction correction, int partition, String output, OutputPath path) {}
+    record Part(Correction correction, int partition, String output, OutputPath path) {
+        String store() {
+            return correction.store();
+        }
+
+        /** The rows of a store that was filled without a record have never reached the output. */
+        boolean hasFormerRows() {
+            return correction.kind() != Correction.Kind.UNSENT;
+        }
+    }
 }

@@ -49,16 +49,17 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
             return Optional.empty();
         }
         long endOffset = isNoted ? range.endOffset() : highWatermark;
-        Map<Bytes, StaleKey> keys = new LinkedHashMap<>();
+        Map<Slot, StaleKey> keys = new LinkedHashMap<>();
         var heapBytes = new AtomicLong();
         var nextOffset = new AtomicLong();
         boolean isLast = CommittedScan.scan(log, source, startOffset, endOffset, record -> {
             if (record.key() != null && record.offset() < endOffset) {
-                var id = Bytes.wrap(record.key());
                 boolean isInRange = record.offset() < range.endOffset();
+                // A record behind the range says less about the output than one within it. Only its value can add
+                // something.
+                var id = new Slot(Bytes.wrap(record.key()), keepsValues && !isInRange);
                 StaleKey key = isNoted ? StaleKey.ofNote(record) : StaleKey.ofRow(record, isInRange, keepsValues);
-                // A record behind the range says less about the output than one within it.
-                if (isInRange || !keys.containsKey(id)) {
+                if (isInRange || key.value() != null || !keys.containsKey(id)) {
                     heapBytes.addAndGet(-heapBytesOf(keys.remove(id)));
                     // The outputs have had the deletions within the range.
                     if (record.value() != null || !isInRange) {
@@ -81,13 +82,7 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
     KeyBatch withTimestamps(LongUnaryOperator change) {
         return new KeyBatch(
                 keys.stream()
-                        .map(key -> new StaleKey(
-                                key.offset(),
-                                key.key(),
-                                key.headers(),
-                                change.applyAsLong(key.timestamp()),
-                                key.formerHash(),
-                                key.value()))
+                        .map(key -> key.withTimestamp(change.applyAsLong(key.timestamp())))
                         .toList(),
                 nextOffset,
                 isLost);
@@ -97,4 +92,6 @@ record KeyBatch(List<StaleKey> keys, OptionalLong nextOffset, boolean isLost) {
             Function<Set<TopicPartition>, Map<TopicPartition, Long>> lookup, TopicPartition partition) {
         return Objects.requireNonNull(lookup.apply(Set.of(partition)).get(partition));
     }
+
+    private record Slot(Bytes key, boolean isLaterValue) {}
 }

@@ -16,6 +16,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
+import io.streamwright.topology.Tables;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public record OutputPath(
             SinkNode sink = Objects.requireNonNull(sinks.get(name));
             List<TableOperator> own = List.copyOf(streams.get(name));
             List<TableOperator> tables = own.stream()
-                    .flatMap(stream -> tablesBefore(stream, topology).stream())
+                    .flatMap(stream -> tablesBefore(stream, topology.tables()).stream())
                     .distinct()
                     .toList();
             Optional<Obstacle> ofTopic = obstacleAt(sink, topology, applicationId);
@@ -111,17 +112,24 @@ public record OutputPath(
 
     /** The name of the sink would change whenever an operator is inserted. */
     private static String nameOfChosen(TableOperator stream, Blueprint topology) {
-        return tablesBefore(stream, topology).stream()
+        return tablesBefore(stream, topology.tables()).stream()
                 .flatMap(table -> table.store().stream())
                 .sorted()
                 .collect(Collectors.joining("+", "chosen-topics(", ")"));
     }
 
-    private static List<TableOperator> tablesBefore(TableOperator stream, Blueprint topology) {
-        return topology.tables()
-                .before(
-                        stream,
-                        table -> table.store().isEmpty() || table.isBuffer() || table.kind() == Kind.SUBSCRIPTIONS);
+    private static List<TableOperator> tablesBefore(TableOperator stream, Tables all) {
+        return all.before(
+                stream, table -> table.store().isEmpty() || table.isBuffer() || table.kind() == Kind.SUBSCRIPTIONS);
+    }
+
+    /** Returns the {@link #stores} of the path that begins with a stream, in the same order. */
+    public static List<String> storesBefore(TableOperator stream, Tables all) {
+        return tablesBefore(stream, all).stream()
+                .filter(table -> !table.isBuffer())
+                .flatMap(table -> table.store().stream())
+                .distinct()
+                .toList();
     }
 
     private static Optional<Obstacle> obstacleAt(SinkNode sink, Blueprint topology, String applicationId) {
@@ -224,6 +232,12 @@ public record OutputPath(
     /** Returns whether an operator without a store computes the output's rows. */
     public boolean hasComputedRows() {
         return tables.stream().anyMatch(OutputPath::isComputed);
+    }
+
+    /** Returns whether it takes the rows of several stores or buffers to tell whether the output has got a key. */
+    boolean combinesStores() {
+        return mayOmitKeys
+                && tables.stream().filter(table -> table.store().isPresent()).count() > 1;
     }
 
     private static boolean isComputed(TableOperator table) {

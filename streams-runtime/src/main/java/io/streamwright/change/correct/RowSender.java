@@ -4,15 +4,16 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.streamwright.change.correct.CorrectionFeed.Part;
+import io.streamwright.change.correct.FormerResults.Verdict;
 import io.streamwright.control.Correction;
 import io.streamwright.loop.Causes;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.store.RowEdits;
+import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.NodeContext;
 import io.streamwright.task.graph.TaskContext;
@@ -25,63 +26,96 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the present rows of keys to one output. No update may be cached.
- *
- * <p><b>Rule: a key gets no tombstone if its former row shows that the output has never got it</b>, since another producer may use the key.
- * That takes a filter without a store, which rejects the former row of the only store before it. In all other cases, a key that a store
- * has had counts as the table's.
+ * Sends the present rows of keys to one output. Only a key that has been the application's gets a tombstone: any that a store has had, or
+ * behind a filter or join one that {@link FormerResults} confirm.
  *
  * <p>Confined to the task's thread.
  */
 final class RowSender implements AutoCloseable {
-    private final Part part;
+    private final String output;
+    private final OutputPath path;
+    private final FormerResults former;
     private final TaskContext task;
     private final NodeCalls nodes;
+    private final Runnable failed;
     private final NodeContext context;
     private final TableOperator stream;
     private final TableRows.Reader rows;
     private final Set<String> stores;
 
-    /** The store that had the keys, or else all that can have taken its place. */
-    private final List<String> keyStores;
-
-    /** Whether the output's rows are those of the store that had the keys. A function in between may have been another one. */
-    private final boolean isOnlyStore;
-
     private boolean hasFailed;
 
-    RowSender(Part part, TaskContext task, NodeCalls nodes) {
-        String former = part.correction().store();
-        this.part = part;
-        this.task = task;
-        this.nodes = nodes;
+    /** Runs {@code failed} if it leaves a key uncorrected. */
+    RowSender(String output, OutputPath path, FormerResults former, TaskAccess task, Runnable failed) {
+        this.output = output;
+        this.path = path;
+        this.former = former;
+        this.task = task.context();
+        this.nodes = task.nodes();
+        this.failed = failed;
         this.context = nodes.openContext();
-        this.stream = Iterables.getOnlyElement(part.path().streams());
+        this.stream = Iterables.getOnlyElement(path.streams());
         this.rows = stream.rows().orElseThrow().open(context);
-        this.stores = part.path().stores();
-        this.keyStores = stores.contains(former) ? List.of(former) : List.copyOf(stores);
-        this.isOnlyStore = stores.equals(Set.of(former))
-                && part.path().buffers().isEmpty()
-                && !part.path().hasComputedRows();
+        this.stores = path.stores();
     }
 
-    /** Handles a key as one unit of work. */
-    void correct(StaleKey stale) {
-        long timestamp = Longs.max(0, stale.timestamp(), presentMs(task));
+    /** Adds a key to the former results, as one unit of work. It sends nothing. */
+    void learn(Part part, StaleKey stale) {
+        runUnit(part, stale, key -> {
+            former.add(part, key, stale);
+            // The operators delete a present result themselves, unless a buffer replaces it by a former one.
+            if (!path.buffers().isEmpty() || !isKnownToExist(key)) {
+                former.remember(key, judge(key, former.rowsOf(key)));
+            }
+        });
+    }
+
+    /**
+     * Follows an update of one of the stores. If that has ended the key's former result, no later correction could tell that the output has it, so
+     * it is deleted now.
+     */
+    void review(Object key) {
+        Verdict before = former.remembered(key);
+        if (before == Verdict.NEVER_SENT) {
+            return;
+        }
+        List<FormerResults.Row> known = former.rowsOf(key);
+        if (judge(key, known) == Verdict.NEVER_SENT && !isKnownToExist(key) && !leavesOutExpired(key)) {
+            long formerMs = known.stream()
+                    .mapToLong(row -> row.record().timestamp())
+                    .max()
+                    .orElse(0);
+            delete(key, before, Longs.max(0, formerMs, presentMs(task)));
+        }
+    }
+
+    /** Handles a key as one unit of work. No update may be cached. */
+    void correct(Part part, StaleKey stale) {
+        runUnit(part, stale, key -> {
+            if (!isAsBefore(part, key, stale) && !leavesOutExpired(key)) {
+                send(part, key, stale);
+            }
+        });
+    }
+
+    private void runUnit(Part part, StaleKey stale, Consumer<Object> work) {
         boolean isDone = nodes.runUnit(
                 stream.node(),
-                List.of(part.output(), Bytes.wrap(stale.key())),
-                new HeldResult(stale.key(), stale.key(), null, timestamp, stale.headers(), Optional.empty()),
-                () -> keyOf(stale)
-                        .filter(key -> !isAsBefore(key, stale))
-                        .ifPresent(key -> send(key, stale, timestamp)));
+                List.of(output, Bytes.wrap(stale.key())),
+                new HeldResult(stale.key(), stale.key(), null, timestampOf(stale), stale.headers(), Optional.empty()),
+                () -> keyOf(part, stale).ifPresent(work));
         if (!isDone) {
             leaveOut("an exception handler has skipped some");
         }
+    }
+
+    private long timestampOf(StaleKey stale) {
+        return Longs.max(0, stale.timestamp(), presentMs(task));
     }
 
     /**
@@ -93,7 +127,9 @@ final class RowSender implements AutoCloseable {
     }
 
     /** The bytes may be of another serde. Only a key that gives the same bytes again certainly belongs to this task. */
-    private Optional<Object> keyOf(StaleKey stale) {
+    private Optional<Object> keyOf(Part part, StaleKey stale) {
+        // Otherwise any of them can have taken its place.
+        List<String> keyStores = stores.contains(part.store()) ? List.of(part.store()) : List.copyOf(stores);
         String difference = "it reads them as other keys";
         try {
             Optional<Object> key =
@@ -110,58 +146,74 @@ final class RowSender implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** The output then has the right row: either the former one, or an update since. */
-    private boolean isAsBefore(Object key, StaleKey stale) {
-        return isOnlyStore
+    /**
+     * The output then has the right row: either the former one, or an update since. Behind a function that cannot be known, since it may have been
+     * another one.
+     */
+    private boolean isAsBefore(Part part, Object key, StaleKey stale) {
+        return stores.equals(Set.of(part.store()))
+                && path.buffers().isEmpty()
+                && !path.hasComputedRows()
                 && stale.formerHash()
                         .equals(OptionalLong.of(
-                                StaleKey.hashOf(rowIn(keyStores.getFirst(), key).serializedValue())));
+                                StaleKey.hashOf(rowIn(part.store(), key).serializedValue())));
     }
 
-    private void send(Object key, StaleKey stale, long timestamp) {
-        if (stores.stream().anyMatch(store -> mayHaveExpired(store, key))) {
-            leaveOut("some windows of " + stores
-                    + " have closed and left their store, so it has only their repeated results");
-            return;
-        }
+    private void send(Part part, Object key, StaleKey stale) {
+        long timestamp = timestampOf(stale);
         ValueAndTimestamp<Object> row = rows.find(key);
         if (row == null) {
-            if (!wasOmitted(key, stale)) {
-                nodes.delete(part.path().sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
-            }
+            delete(key, verdictOn(part, key, stale), timestamp);
         } else if (part.correction().kind() != Correction.Kind.REPLACED
                 || !stores.stream().allMatch(store -> rowIn(store, key).exists())) {
             nodes.deliver(
-                    part.path().sink(),
+                    path.sink(),
                     new Record<@Nullable Object, @Nullable Object>(
                             key, row.value(), Math.max(timestamp, row.timestamp())));
         }
     }
 
-    /** Returns whether the former row of a key shows that the operators have kept it from the output. */
-    private boolean wasOmitted(Object key, StaleKey stale) {
-        if (!part.path().mayOmitKeys()
-                || stores.size() > 1
-                || !part.path().buffers().isEmpty()
-                || !stale.hasFormerRow()) {
+    private Verdict verdictOn(Part part, Object key, StaleKey stale) {
+        if (!path.mayOmitKeys()) {
+            return Verdict.OWN;
+        }
+        if (path.combinesStores()) {
+            return judge(key, former.rowsOf(key));
+        }
+        return judge(key, part.hasFormerRows() ? List.of(FormerResults.Row.of(part, stale)) : List.of());
+    }
+
+    private Verdict judge(Object key, List<FormerResults.Row> known) {
+        return former.judge(key, known, rows, failure -> nodes.classify(stream.node(), failure));
+    }
+
+    /** A function that fails for the present rows has reached the handlers with their update, or will with the key's correction. */
+    private boolean isKnownToExist(Object key) {
+        try {
+            return rows.find(key) != null;
+        } catch (RuntimeException failure) {
+            nodes.classify(stream.node(), failure);
             return false;
         }
-        String name = keyStores.getFirst();
-        StateStore store = task.stores().store(name);
-        if (store instanceof VersionedKeyValueStore<?, ?>) {
-            return false; // its last changelog record need not be its latest version
+    }
+
+    private void delete(Object key, Verdict verdict, long timestamp) {
+        switch (verdict) {
+            case OWN -> nodes.delete(path.sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
+            case DOUBTFUL ->
+                leaveOut("some former rows of " + stores
+                        + " are unknown or cannot be processed, so their keys may be another producer's");
+            case NEVER_SENT -> {}
         }
-        try {
-            Object value = stale.value() == null
-                    ? null
-                    : RowEdits.valueIn(store, stale.value(), stale.timestamp(), stale.headers());
-            return rows.findGiven(key, name, ValueAndTimestamp.make(value, stale.timestamp())) == null;
-        } catch (RuntimeException failure) { // the row may be the reason for the restore or rebuild
-            nodes.classify(stream.node(), failure);
-            leaveOut("a former row of store " + part.correction().store() + " cannot be processed ("
-                    + Causes.message(failure) + ")");
-            return true;
+    }
+
+    private boolean leavesOutExpired(Object key) {
+        boolean hasExpired = stores.stream().anyMatch(store -> mayHaveExpired(store, key));
+        if (hasExpired) {
+            leaveOut("some windows of " + stores
+                    + " have closed and left their store, so it has only their repeated results");
         }
+        return hasExpired;
     }
 
     /** An output keeps the windows that a store has dropped for their age. */
@@ -177,15 +229,11 @@ final class RowSender implements AutoCloseable {
         return ((TableStore<Object, Object>) task.stores().store(store)).row(key);
     }
 
-    /** Returns whether it has left a key uncorrected. */
-    boolean hasFailed() {
-        return hasFailed;
-    }
-
     private void leaveOut(String cause) {
+        failed.run();
         if (!hasFailed) {
             hasFailed = true;
-            CorrectionFeed.leftOut(part.output(), cause);
+            CorrectionFeed.leftOut(output, cause);
         }
     }
 

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key of a {@link Correction}.
  *
- * <p>A restore notes it as a record with the key and headers of its changelog record. The value has the timestamp (8), the hash (8)
- * if that is known, and then, if the value is needed, a byte 1 and the value. The name of the topic is not that of an internal one, so no savepoint has it, and no restore deletes it.
+ * <p>A restore notes it as a record with the key and headers of its changelog record. The value has the timestamp (8). If the former row is known,
+ * its hash (8) follows, and then, if its value is needed, a byte 1 and the value. If it is {@linkplain Former#ACCEPTED accepted}, only a byte 1 follows.
+ * The name of the topic is not that of an internal one, so no savepoint has it, and no restore deletes it.
  *
  * @param offset where it was read
  * @param formerHash the {@link #hashOf hash} of the value that the store had when the outputs last followed it; empty if that is unknown
@@ -23,8 +24,30 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StaleKey(
-        long offset, byte[] key, Header[] headers, long timestamp, OptionalLong formerHash, byte @Nullable [] value) {
+        long offset,
+        byte[] key,
+        Header[] headers,
+        long timestamp,
+        OptionalLong formerHash,
+        byte @Nullable [] value,
+        Former former) {
     private static final int VALUE_START = 2 * Long.BYTES + 1;
+
+    /** What a key tells about the former row of its store. */
+    public enum Former {
+        /** The value is a row that the store has had, or null for none. */
+        KNOWN,
+        UNKNOWN,
+        /** It is unknown, but the user has confirmed that the outputs have no other producer. */
+        ACCEPTED
+    }
+
+    /** Returns the key that a restore notes. The value is null if there was none, or it is not needed. */
+    public static StaleKey noted(
+            long offset, byte[] key, Header[] headers, long timestamp, OptionalLong hash, byte @Nullable [] value) {
+        Former former = hash.equals(OptionalLong.of(hashOf(value))) ? Former.KNOWN : Former.UNKNOWN;
+        return new StaleKey(offset, key, headers, timestamp, hash, value, former);
+    }
 
     public static String topicOf(String applicationId) {
         return applicationId + "-streamwright-corrections";
@@ -40,26 +63,27 @@ public record StaleKey(
     public LogRecord toNote() {
         ByteArrayDataOutput note = ByteStreams.newDataOutput();
         note.writeLong(timestamp);
-        if (formerHash.isPresent()) {
-            note.writeLong(formerHash.getAsLong());
-            if (value != null) {
-                note.writeByte(1);
-                note.write(value);
-            }
+        formerHash.ifPresent(note::writeLong);
+        if (former == Former.ACCEPTED) {
+            note.writeByte(1);
+        } else if (formerHash.isPresent() && value != null) {
+            note.writeByte(1);
+            note.write(value);
         }
         return new LogRecord(offset, timestamp, key, note.toByteArray(), headers);
     }
 
-    static StaleKey ofNote(LogRecord note) {
+    public static StaleKey ofNote(LogRecord note) {
         byte[] bytes = Objects.requireNonNull(note.value());
         ByteBuffer fields = ByteBuffer.wrap(bytes);
-        return new StaleKey(
+        StaleKey key = noted(
                 note.offset(),
                 Objects.requireNonNull(note.key()),
                 note.headers(),
                 fields.getLong(),
-                fields.hasRemaining() ? OptionalLong.of(fields.getLong()) : OptionalLong.empty(),
-                fields.hasRemaining() ? Arrays.copyOfRange(bytes, VALUE_START, bytes.length) : null);
+                fields.remaining() >= Long.BYTES ? OptionalLong.of(fields.getLong()) : OptionalLong.empty(),
+                bytes.length >= VALUE_START ? Arrays.copyOfRange(bytes, VALUE_START, bytes.length) : null);
+        return bytes.length == Long.BYTES + 1 ? key.accepted() : key;
     }
 
     /** {@code wasFollowed} says that the outputs have had this changelog record. */
@@ -70,11 +94,18 @@ public record StaleKey(
                 row.headers(),
                 row.timestamp(),
                 wasFollowed ? OptionalLong.of(hashOf(row.value())) : OptionalLong.empty(),
-                keepsValue ? row.value() : null);
+                keepsValue ? row.value() : null,
+                keepsValue ? Former.KNOWN : Former.UNKNOWN);
     }
 
-    /** Returns whether {@link #value} is the former value, or there was none. */
-    boolean hasFormerRow() {
-        return formerHash.equals(OptionalLong.of(hashOf(value)));
+    /** Returns this key with the user's consent to a tombstone, if nothing is known of its former row. */
+    public StaleKey accepted() {
+        return formerHash.isPresent()
+                ? this
+                : new StaleKey(offset, key, headers, timestamp, formerHash, null, Former.ACCEPTED);
+    }
+
+    StaleKey withTimestamp(long other) {
+        return new StaleKey(offset, key, headers, other, formerHash, value, former);
     }
 }

@@ -1,7 +1,11 @@
 package io.streamwright.change.deploy;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.fill.FillPlan;
@@ -22,7 +26,6 @@ import io.streamwright.topology.Tables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -165,18 +168,22 @@ final class OutputCheck {
 
     /** A restore does not know the topology that follows it, so its keys also go to the outputs that their store has now. */
     private void carryOver(Correction owed) {
-        Set<String> outputs = new HashSet<>();
+        SetMultimap<String, String> outputsByPlace = TreeMultimap.create();
         paths.forEach((name, path) -> {
             boolean follows = owed.kind() == Correction.Kind.NOTED
                     && Sets.union(path.stores(), path.buffers()).contains(owed.store())
                     && (owed.outputs().isEmpty() || (path.obstacle().isEmpty() && !isGivenUp(name, path)));
             if ((follows || owed.outputs().contains(name)) && canTakeKeys(name, path, owed.store(), owed.layout())) {
-                outputs.add(name);
+                outputsByPlace.put(placeOf(name, path, owed.store()).orElseThrow(), name);
             }
         });
-        if (!outputs.isEmpty()) {
-            corrections.add(owed.withOutputs(outputs));
-        }
+        Multimaps.asMap(outputsByPlace).forEach((place, outputs) -> {
+            if (place.equals(owed.store())) {
+                corrections.add(owed.withOutputs(outputs));
+            } else { // at once, so that the next start comes to the same list
+                carryOver(owed.withStore(place).withOutputs(outputs));
+            }
+        });
     }
 
     /**
@@ -365,7 +372,8 @@ final class OutputCheck {
             if (!facts.existing().contains(old.topic())) {
                 outdate(name);
             } else if (canTakeKeys(name, path, store, KeyLayout.of(old))) {
-                add(Correction.Kind.REPLACED, store, old, name, followedEnds(old, former));
+                String place = placeOf(name, path, store).orElseThrow();
+                add(Correction.Kind.REPLACED, place, old, name, followedEnds(old, former));
             }
         });
         Maps.filterKeys(next.descriptions(), unsent::contains).forEach((store, quiet) -> {
@@ -411,6 +419,7 @@ final class OutputCheck {
         boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
                 && path.obstacle().isEmpty()
                 && canTellOwnRows(name, path, store)
+                && placeOf(name, path, store).isPresent()
                 && (isOwn ? Set.of(store) : path.stores())
                         .stream()
                                 .map(next.descriptions()::get)
@@ -446,6 +455,34 @@ final class OutputCheck {
                                 .map(next.descriptions()::get)
                                 .anyMatch(present ->
                                         present != null && valueTypeOf(present).equals(type)));
+    }
+
+    /** Returns the store that a correction names. Behind a filter or join, the former rows must stand in for those of a present one. */
+    private Optional<String> placeOf(String name, OutputPath path, String store) {
+        if (!path.mayOmitKeys() || Sets.union(path.stores(), path.buffers()).contains(store)) {
+            return Optional.of(store);
+        }
+        Optional<TableOutput> former = before.outputs().map(all -> all.get(name));
+        if (former.filter(old -> old.buffers().contains(store)).isPresent()) {
+            return Optional.empty();
+        }
+        Set<String> added = former.filter(old -> old.stores().contains(store))
+                .<Set<String>>map(old -> Sets.difference(path.stores(), old.stores()))
+                .orElse(path.stores());
+        if (added.size() == 1) {
+            return Optional.of(Iterables.getOnlyElement(added));
+        }
+        // The operators are the same, so the stores come in the same order.
+        List<String> present = List.copyOf(path.stores());
+        return recorded.graph().stream()
+                .flatMap(graph -> graph.tables().all().stream()
+                        .filter(table -> table.kind() == TableOperator.Kind.TO_STREAM
+                                && graph.outputsBehind(table.node()).contains(name))
+                        .map(stream -> OutputPath.storesBefore(stream, graph.tables())))
+                .filter(old -> old.size() == present.size() && old.contains(store))
+                .map(old -> present.get(old.indexOf(store)))
+                .filter(added::contains)
+                .findFirst();
     }
 
     private static String valueTypeOf(StateDescription store) {

@@ -207,11 +207,20 @@ public final class RetainedInput {
                         || (isCleanerKnown() && state.ageMs() >= durationMs(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)));
     }
 
+    /** Returns whether records from the offset on may have replaced some below it. */
+    public boolean mayLackRowsBelow() {
+        return mayLackRowsBelow(State.EMPTY);
+    }
+
+    private boolean mayLackRowsBelow(State state) {
+        return offset < endOffset
+                && mayHaveCompactedFrom(offset, state)
+                && removalIn(startOffset, offset).isPresent();
+    }
+
     /** Returns what stores miss that are loaded from the records below the offset, where later ones may have replaced them. */
     public Optional<InputLoss> lossBelow(Set<String> stores, State state) {
-        if (offset < endOffset
-                && mayHaveCompactedFrom(offset, state)
-                && removalIn(startOffset, offset).isPresent()) {
+        if (mayLackRowsBelow(state)) {
             return Optional.of(loss(stores, LACKS_ROWS, isCleanerKnown()));
         }
         return startOffset > 0

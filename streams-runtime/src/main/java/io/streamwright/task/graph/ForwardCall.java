@@ -2,6 +2,8 @@ package io.streamwright.task.graph;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a processor's running call of {@code forward}, so that downstream nodes can postpone work until the record has
@@ -11,13 +13,19 @@ import java.util.TreeMap;
  */
 final class ForwardCall {
     private final NavigableMap<Integer, Runnable> deferred = new TreeMap<>();
+    private Consumer<Object> watch = _ -> {};
     private boolean active;
+
+    /** Tells a listener the key of each record, once the record and the postponed work are done. */
+    void watch(Consumer<Object> listener) {
+        watch = watch.andThen(listener);
+    }
 
     /**
      * Delivers a record, and then runs the postponed work, upstream nodes first. That work may postpone more for nodes
      * further downstream. A failure discards the rest.
      */
-    void run(Runnable delivery) {
+    void run(@Nullable Object key, Runnable delivery) {
         active = true;
         try {
             delivery.run();
@@ -27,6 +35,9 @@ final class ForwardCall {
         } finally {
             active = false;
             deferred.clear();
+        }
+        if (key != null) {
+            watch.accept(key);
         }
     }
 

@@ -50,7 +50,7 @@ public abstract class GraphNode {
     @Nullable
     BusyTimer busy;
 
-    /** Null unless a descendant waits for the end of this node's calls of {@code forward}. */
+    /** Null unless something waits for the end of this node's calls of {@code forward}. */
     @Nullable
     ForwardCall forwardCall;
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
@@ -76,6 +77,11 @@ public final class NodeCalls {
     /** Returns how many records have left a node. */
     public long forwardedBy(String node) {
         return node(node).forwarded();
+    }
+
+    /** Tells a listener the key of each record that a processor has forwarded, for the rest of the task's life. */
+    public void watchForwards(String processor, Consumer<Object> listener) {
+        node(processor).followForwards().watch(listener);
     }
 
     /** Returns the processor whose records wait in a store. */
@@ -143,7 +149,6 @@ public final class NodeCalls {
 
     /** Writes a tombstone through a sink. */
     public void delete(String sink, Record<@Nullable Object, @Nullable Object> tombstone) {
-
         task.cursor().record(tombstone);
         task.cursor().moveTo(node(sink));
         ((SinkStep) node(sink)).delete(tombstone);

@@ -272,7 +272,7 @@ public final class NodeContext extends TaskWideContext
             if (node.forwardCall == null) {
                 GraphNode.deliver(untyped, children, cursor);
             } else {
-                node.forwardCall.run(() -> GraphNode.deliver(untyped, children, cursor));
+                node.forwardCall.run(untyped.key(), () -> GraphNode.deliver(untyped, children, cursor));
             }
         } catch (RecordFault fault) {
             if (mayCatch(fault)) {

@@ -565,79 +565,6 @@ final class CorrectedOutputsTest extends OutputsFixture {
     }
 
     @Test
-    void rebuildBehindAFilter_retractsOwnRowsAndKeepsThoseOfAnotherProducer() {
-        Function<String, View> repeated =
-                store -> (orders, others) -> to(countsOf(orders, store).filter((product, count) -> count > 1));
-        run(repeated.apply("first"), "o1=1", "o2=1", "o3=2", "o4=2", "o5=3", "o6=4");
-        write("out", "p3=99", "p4=99");
-        write("orders", "o3=", "o6=");
-
-        note(Warnings.of(CorrectionFeed.class, () -> run(repeated.apply("second"))));
-
-        assertExactly("{p1=2, p3=99, p4=99}");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "all"})
-    void restoreBehindAFilter_retractsOwnRowsAndKeepsThoseOfAnotherProducer(String optimization) {
-        settings.put("topology.optimization", optimization);
-        View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
-        run(positive, "a=1");
-        Savepoint backup = save();
-        run(positive, "b=1", "c=0", "d=0");
-        write("out", "c=99", "d=99");
-        write("orders", "b=", "d=");
-
-        restore(backup);
-        note(Warnings.of(CorrectionFeed.class, () -> run(positive)));
-
-        assertExactly("{a=1, c=99, d=99}");
-    }
-
-    @Test
-    void restoreBehindAJoin_retractsJoinedRows() {
-        View joined = (orders, others) -> to(orders.join(others, Long::sum));
-        write("others", "b=10");
-        run(joined);
-        Savepoint backup = save();
-        run(joined, "b=1", "c=1");
-        write("orders", "b=");
-
-        restore(backup);
-        note(Warnings.of(CorrectionFeed.class, () -> run(joined)));
-
-        assertExactly("{}");
-    }
-
-    static Stream<Named<View>> rebuildsThatHideTheFormerRows() {
-        return Stream.of(
-                Named.of(
-                        "a filter with a store",
-                        (orders, others) -> to(countsOf(orders, "second")
-                                .filter((product, count) -> count > 1, Materialized.as("repeated")))),
-                Named.of(
-                        "a join",
-                        (orders, others) -> to(countsOf(orders, "second").join(others, Long::sum))));
-    }
-
-    @ParameterizedTest
-    @MethodSource("rebuildsThatHideTheFormerRows")
-    void rebuildReplacesAFilter_keepsTheRowOfAnotherProducerAndWarns(View rebuilt) {
-        run((orders, others) -> to(countsOf(orders, "first").filter((product, count) -> count > 1)), "o1=1");
-        write("out", "p1=99");
-
-        run(rebuilt);
-
-        assertThat(table()).hasToString("{p1=99}");
-        assertAsksForMend();
-    }
-
-    private static KTable<String, Long> countsOf(KTable<String, Long> orders, String store) {
-        return orders.groupBy((order, product) -> KeyValue.pair("p" + product, product), Grouped.as("groups"))
-                .count(Materialized.as(store));
-    }
-
-    @Test
     void storeOfAProcessorDiffersFromTheBackup_restorePromisesNoCorrection() {
         var builder = new StreamsBuilder();
         builder.addStateStore(
@@ -780,7 +707,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
     void fillOfItsOwnStoreFollowsTheWarning_givenUpOutputGetsTheKeysOfTheRestore() {
         giveUpOutputWhileCorrectionsAreOwed();
         write("orders", "o2=");
-        write("others", "o1=1");
+        write("others", "o1=1", "o2=1");
 
         run(joinedWithEvents("renamed", "second"));
 

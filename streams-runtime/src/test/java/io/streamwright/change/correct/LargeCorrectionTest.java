@@ -7,6 +7,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.client.LogAdmin;
@@ -21,8 +22,10 @@ import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores a large table on the embedded log. Run it with {@code -Xmx256m}; {@code -Drows=N} sets the size. */
+/** Restores and rebuilds a large table on the embedded log. Run it with {@code -Xmx256m}; {@code -Drows=N} sets the size. */
 @LongRuns.Only
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 final class LargeCorrectionTest {
@@ -83,6 +86,39 @@ final class LargeCorrectionTest {
         }
     }
 
+    @Test
+    void storeBehindAJoinIsRebuilt_formerRowsFitIntoTheHeap() throws InterruptedException {
+        try (var harness =
+                new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"))) {
+            List.of("in", "out").forEach(topic -> harness.createTopic(topic, 1));
+            write(harness, IntStream.range(0, ROWS), "x".repeat(1_000));
+            runJoined(harness, "first", _ -> true);
+            LogTopics topics = harness.log().topics();
+
+            try (var out = TopicReader.open(harness.log(), "out", new StringDeserializer(), new StringDeserializer())) {
+                out.seek(topics.endOffsets(out.partitions()));
+                Stopwatch watch = Stopwatch.createStarted();
+                runJoined(harness, "second", key -> !key.endsWith("00"));
+                System.out.println(ROWS + " rows rebuilt and corrected in " + watch);
+
+                assertThat(Streams.stream(out.readAll()).filter(record -> record.value() == null))
+                        .hasSize(ROWS / STEP - 1)
+                        .allMatch(record -> record.key().endsWith("00"));
+            }
+        }
+    }
+
+    private static void runJoined(AppHarness harness, String store, Predicate<String> keys)
+            throws InterruptedException {
+        var builder = new StreamsBuilder();
+        KTable<String, String> rows = builder.table("in", Materialized.as("rows"));
+        rows.filter((key, _) -> keys.test(key), Materialized.as(store))
+                .join(rows, (_, _) -> "joined")
+                .toStream()
+                .to("out");
+        run(harness, builder);
+    }
+
     private static void write(AppHarness harness, IntStream rows, String value) {
         Iterators.partition(rows.iterator(), 50_000)
                 .forEachRemaining(some -> harness.write(
@@ -92,6 +128,10 @@ final class LargeCorrectionTest {
     private static void run(AppHarness harness) throws InterruptedException {
         var builder = new StreamsBuilder();
         builder.table("in", Materialized.as("rows")).toStream().to("out");
+        run(harness, builder);
+    }
+
+    private static void run(AppHarness harness, StreamsBuilder builder) throws InterruptedException {
         try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
             app.start();
             assertThat(app.awaitCaughtUp(LIMIT)).isTrue();

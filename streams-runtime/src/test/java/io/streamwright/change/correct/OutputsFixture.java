@@ -48,8 +48,8 @@ public abstract class OutputsFixture {
     protected final Properties settings = new Properties();
     protected final List<String> warnings = new ArrayList<>();
     protected SimulatedApp app;
+    protected long timestamp;
     private int savepoints;
-    private long timestamp;
 
     @BeforeEach
     void createTopics() {
@@ -75,7 +75,11 @@ public abstract class OutputsFixture {
     }
 
     protected void restore(Savepoint savepoint) {
-        note(app.savepoints().restore(savepoint, OVERWRITE));
+        restore(savepoint, OVERWRITE);
+    }
+
+    protected void restore(Savepoint savepoint, RestoreOptions options) {
+        note(app.savepoints().restore(savepoint, options));
     }
 
     protected void note(List<String> lines) {

@@ -12,9 +12,11 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.TableRows.Given;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.TimeOrderedBuffer;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +91,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
     }
 
     private interface Opening<K extends @Nullable Object, V> {
-        /** {@code given} has the views that stand in for some stores, by their names. */
-        Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment, Map<String, Rows<?, ?>> given);
+        Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment, Given given);
     }
 
     /**
@@ -117,10 +118,8 @@ public final class TableLookup<K extends @Nullable Object, V> {
     public static <K extends @Nullable Object, V> TableLookup<K, V> in(
             String storeName, UnforwardedUpdates unforwarded, OptionalLong timeToLiveMs) {
         return new TableLookup<>(Set.of(storeName), (context, moment, given) -> {
-            @SuppressWarnings("unchecked") // it has the rows of that store
-            var standIn = (Rows<K, V>) given.get(storeName);
-            if (standIn != null) {
-                return standIn;
+            if (given.rows().containsKey(storeName)) {
+                return standIn(storeName, given);
             }
             StateStore store = TableStores.upstream(context, storeName);
             return switch (moment) {
@@ -128,6 +127,13 @@ public final class TableLookup<K extends @Nullable Object, V> {
                 case FORWARDED -> key -> StoredTable.forwarded(store, unforwarded, key);
             };
         });
+    }
+
+    @SuppressWarnings("unchecked") // it has the type of that store's rows
+    private static <K extends @Nullable Object, V> Rows<K, V> standIn(String store, Given given) {
+        Optional<ValueAndTimestamp<Object>> row =
+                Objects.requireNonNull(given.rows().get(store));
+        return _ -> (ValueAndTimestamp<V>) row.orElse(null);
     }
 
     /**
@@ -164,6 +170,12 @@ public final class TableLookup<K extends @Nullable Object, V> {
      */
     public TableLookup<K, V> unforwardedIn(String buffer) {
         return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, _, given) -> {
+            if (given.rows().containsKey(buffer)) {
+                return standIn(buffer, given);
+            }
+            if (given.emptyBuffers().contains(buffer)) {
+                return opening.open(context, Moment.FORWARDED, given);
+            }
             @SuppressWarnings("unchecked") // the buffer was built for this table
             var waiting = (TimeOrderedBuffer<K, V>) TableStores.upstream(context, buffer);
             // Cached updates have not reached the buffer yet, so they are hidden for either Moment.
@@ -274,12 +286,11 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * @param moment whether the view returns the last written or the last forwarded value while an update is cached
      */
     public Rows<K, V> open(ProcessorContext<?, ?> context, Moment moment) {
-        return opening.open(context, moment, Map.of());
+        return opening.open(context, moment, Given.NOTHING);
     }
 
-    /** Opens a view in which one of the {@link #stores()} has a given row for each key. Null stands for none. */
-    public Rows<K, V> openGiven(ProcessorContext<?, ?> context, String store, @Nullable ValueAndTimestamp<Object> row) {
-        Rows<Object, Object> given = _ -> row;
-        return opening.open(context, Moment.FORWARDED, Map.of(store, given));
+    /** Opens a view in which some of the {@link #stores()} have a given row for each key. */
+    public Rows<K, V> openGiven(ProcessorContext<?, ?> context, Given given) {
+        return opening.open(context, Moment.FORWARDED, given);
     }
 }
