@@ -390,6 +390,13 @@ final class RestoredOutputs implements AutoCloseable {
         if (!unwritten.isEmpty()) {
             lines.add("corrections " + Correction.conditions("TOPIC"));
         }
+        unwritten.stream()
+                .flatMap(keys -> keys.outputs.stream())
+                .filter(output -> described().containsKey(output) && needsFormerRows(output))
+                .distinct()
+                .forEach(output -> lines.add("if you also change a function between " + output
+                        + " and its stores, as when you go back to earlier code, run afterwards: streamwright mend "
+                        + output));
         lines.addAll(failures);
         uncorrected.forEach(output -> lines.add("WARNING: " + before.warningAbout(output)));
         if (!knowsFormerState() && !plan.shadow.isShadow()) {

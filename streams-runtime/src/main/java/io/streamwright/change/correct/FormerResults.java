@@ -42,8 +42,8 @@ final class FormerResults {
 
     private static final int VERDICT_SLOT = -1;
     private static final List<StaleKey.Former> KINDS = List.of(StaleKey.Former.values());
+    private static final List<Verdict> VERDICTS = List.of(Verdict.values());
 
-    /** From the weakest claim to the strongest. */
     enum Verdict {
         NEVER_SENT,
         DOUBTFUL,
@@ -73,19 +73,14 @@ final class FormerResults {
                 prefixed(KINDS.indexOf(stale.former()), row));
     }
 
-    /** Keeps the verdict on a key, for the time when an update has replaced the rows that it rests on. */
+    /** Keeps the verdict on a key. It holds whatever rows the stores get or lose afterwards. */
     void remember(Object key, Verdict verdict) {
-        if (verdict != Verdict.NEVER_SENT && verdict.compareTo(remembered(key)) > 0) {
-            rows.put(slot(VERDICT_SLOT, idOf(key)), new byte[] {(byte) (verdict == Verdict.OWN ? 1 : 0)});
-        }
+        rows.put(slot(VERDICT_SLOT, idOf(key)), new byte[] {(byte) VERDICTS.indexOf(verdict)});
     }
 
     Verdict remembered(Object key) {
         byte[] verdict = rows.get(slot(VERDICT_SLOT, idOf(key)));
-        if (verdict == null) {
-            return Verdict.NEVER_SENT;
-        }
-        return verdict[0] == 1 ? Verdict.OWN : Verdict.DOUBTFUL;
+        return verdict == null ? Verdict.NEVER_SENT : VERDICTS.get(verdict[0]);
     }
 
     /** Returns the former rows that were added for a key. */

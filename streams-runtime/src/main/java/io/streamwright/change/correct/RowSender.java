@@ -76,8 +76,8 @@ final class RowSender implements AutoCloseable {
     }
 
     /**
-     * Follows an update of one of the stores. If that has ended the key's former result, no later correction could tell that the output has it, so
-     * it is deleted now.
+     * Follows an update of one of the stores. If that has ended the key's former result, a task that opens later could not tell that the
+     * output has it. So it is deleted now.
      */
     void review(Object key) {
         Verdict before = former.remembered(key);
@@ -178,7 +178,7 @@ final class RowSender implements AutoCloseable {
             return Verdict.OWN;
         }
         if (path.combinesStores()) {
-            return judge(key, former.rowsOf(key));
+            return former.remembered(key);
         }
         return judge(key, part.hasFormerRows() ? List.of(FormerResults.Row.of(part, stale)) : List.of());
     }

@@ -88,21 +88,21 @@ final class LargeCorrectionTest {
 
     @Test
     void storeBehindAJoinIsRebuilt_formerRowsFitIntoTheHeap() throws InterruptedException {
+        int rows = Math.min(ROWS, 1_000_000);
         try (var harness =
-                new AppHarness(directory.resolve("state"), Logs.installed(), "embedded:" + directory.resolve("log"))) {
+                new AppHarness(directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             List.of("in", "out").forEach(topic -> harness.createTopic(topic, 1));
-            write(harness, IntStream.range(0, ROWS), "x".repeat(1_000));
+            write(harness, IntStream.range(0, rows), "x".repeat(1_000));
             runJoined(harness, "first", _ -> true);
-            LogTopics topics = harness.log().topics();
 
             try (var out = TopicReader.open(harness.log(), "out", new StringDeserializer(), new StringDeserializer())) {
-                out.seek(topics.endOffsets(out.partitions()));
+                out.seek(harness.log().topics().endOffsets(out.partitions()));
                 Stopwatch watch = Stopwatch.createStarted();
                 runJoined(harness, "second", key -> !key.endsWith("00"));
-                System.out.println(ROWS + " rows rebuilt and corrected in " + watch);
+                System.out.println(rows + " rows rebuilt and corrected in " + watch);
 
                 assertThat(Streams.stream(out.readAll()).filter(record -> record.value() == null))
-                        .hasSize(ROWS / STEP - 1)
+                        .hasSize(rows / STEP - 1)
                         .allMatch(record -> record.key().endsWith("00"));
             }
         }

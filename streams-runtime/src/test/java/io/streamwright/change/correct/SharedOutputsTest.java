@@ -9,7 +9,6 @@ import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.log.simulated.RestrictedLog;
-import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointException;
 import io.streamwright.state.Stores;
@@ -141,6 +140,19 @@ final class SharedOutputsTest extends OutputsFixture {
     }
 
     @Test
+    void otherSideGetsARowAfterTheRebuild_keyWithoutAFormerResultStays() {
+        Function<Integer, View> joined = limit ->
+                (orders, others) -> to(below(limit, orders, "left" + limit).join(others, Long::sum));
+        run(joined.apply(10), "c=7");
+        write("out", "c=99");
+        write("others", "c=1");
+
+        correct(joined.apply(5));
+
+        assertExactly("{c=99}");
+    }
+
+    @Test
     void rejectedUpdateWaitsInABuffer_rowThatWasEmittedBeforeItIsDeleted() {
         View view = (orders, _) -> to(positive(suppressed(orders, 1_000)));
         run(view, "a=0");
@@ -151,7 +163,7 @@ final class SharedOutputsTest extends OutputsFixture {
         run(view, "b=0");
         assertThat(table()).hasToString("{b=1}");
 
-        restore(backup, OVERWRITE.startingAt(StartingPoint.latest()));
+        restore(backup);
         correct(view);
 
         assertExactly("{}");
