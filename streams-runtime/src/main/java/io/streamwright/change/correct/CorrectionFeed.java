@@ -97,11 +97,6 @@ public final class CorrectionFeed {
                 Correction.conditions(output));
     }
 
-    /** The output gets its warning when the corrections end. */
-    static void leftOut(String output, String cause) {
-        LOG.info("the corrections of output {} leave keys out: {}", output, cause);
-    }
-
     /** Returns what gives a new task its parts, if it has any. The tasks take turns to read their keys, since each read has a consumer. */
     public Consumer<TaskAccess> connector(Executor background) {
         Executor reads = MoreExecutors.newSequentialExecutor(background);
@@ -142,9 +137,14 @@ public final class CorrectionFeed {
         if (current.isEmpty()) {
             return KeyBatch.END;
         }
-        return KeyBatch.read(log, part.correction, part.partition, offset, part.path.mayOmitKeys())
+        return KeyBatch.read(
+                        log,
+                        part.correction(),
+                        part.partition(),
+                        offset,
+                        part.path().mayOmitKeys())
                 .map(keys -> {
-                    long maxAgeMs = AgeLimits.maxAgeMs(settingsOf(part.output));
+                    long maxAgeMs = AgeLimits.maxAgeMs(settingsOf(part.output()));
                     long nowMs = writer.clock().nowMs();
                     return keys.withTimestamps(timestamp -> AgeLimits.accepted(timestamp, maxAgeMs, nowMs));
                 })
@@ -152,10 +152,10 @@ public final class CorrectionFeed {
                     if (!isRecorded()) {
                         return KeyBatch.END;
                     }
-                    leftOut(
-                            part.output,
-                            "the former keys of store " + part.correction.store() + " were deleted from topic "
-                                    + part.correction.topic());
+                    Part.leftOut(
+                            part.output(),
+                            "the former keys of store " + part.correction().store() + " were deleted from topic "
+                                    + part.correction().topic());
                     return KeyBatch.LOST;
                 });
     }
@@ -253,18 +253,6 @@ public final class CorrectionFeed {
                     "topic {} keeps the corrected keys, and can be deleted: {}",
                     StaleKey.topicOf(applicationId),
                     failure.toString());
-        }
-    }
-
-    /** The share of one task and output in a correction. */
-    record Part(Correction correction, int partition, String output, OutputPath path) {
-        String store() {
-            return correction.store();
-        }
-
-        /** The rows of a store that was filled without a record have never reached the output. */
-        boolean hasFormerRows() {
-            return correction.kind() != Correction.Kind.UNSENT;
         }
     }
 }

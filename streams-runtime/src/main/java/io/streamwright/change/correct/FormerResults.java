@@ -1,7 +1,6 @@
 package io.streamwright.change.correct;
 
 import com.google.common.collect.Lists;
-import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.control.Correction;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;

@@ -1,6 +1,5 @@
 package io.streamwright.change.correct;
 
-import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.log.client.LogErrors;
 import io.streamwright.log.client.PartitionLookups;
 import java.util.List;

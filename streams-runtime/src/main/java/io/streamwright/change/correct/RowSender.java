@@ -3,7 +3,6 @@ package io.streamwright.change.correct;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
-import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.change.correct.FormerResults.Verdict;
 import io.streamwright.control.Correction;
 import io.streamwright.loop.Causes;
@@ -233,7 +232,7 @@ final class RowSender implements AutoCloseable {
         failed.run();
         if (!hasFailed) {
             hasFailed = true;
-            CorrectionFeed.leftOut(output, cause);
+            Part.leftOut(output, cause);
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
-import io.streamwright.change.correct.CorrectionFeed.Part;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
@@ -255,8 +254,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper, TransactionalSt
             if (rows.isStuck()) {
                 for (Part part : needed.subList(rows.index(), needed.size())) {
                     giveUp(part);
-                    CorrectionFeed.leftOut(
-                            part.output(), "topic " + part.correction().topic() + " was not read in time");
+                    Part.leftOut(part.output(), "topic " + part.correction().topic() + " was not read in time");
                 }
                 rows.moveTo(needed.size(), 0);
             } else {

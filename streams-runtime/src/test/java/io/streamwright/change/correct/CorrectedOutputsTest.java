@@ -707,7 +707,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
     void fillOfItsOwnStoreFollowsTheWarning_givenUpOutputGetsTheKeysOfTheRestore() {
         giveUpOutputWhileCorrectionsAreOwed();
         write("orders", "o2=");
-        write("others", "o1=1", "o2=1");
+        write("others", "o1=1");
 
         run(joinedWithEvents("renamed", "second"));
 
@@ -740,7 +740,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
                     .groupBy(KeyValue::pair, Grouped.as("by-order"))
                     .count(Materialized.as("counts"));
             counts.toStream().to("copy");
-            to(counts.join(others.toStream().groupByKey().count(Materialized.as(events)), (count, any) -> count));
+            to(counts.leftJoin(others.toStream().groupByKey().count(Materialized.as(events)), (count, any) -> count));
         };
     }
 

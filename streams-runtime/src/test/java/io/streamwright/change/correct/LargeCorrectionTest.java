@@ -89,8 +89,8 @@ final class LargeCorrectionTest {
     @Test
     void storeBehindAJoinIsRebuilt_formerRowsFitIntoTheHeap() throws InterruptedException {
         int rows = Math.min(ROWS, 1_000_000);
-        try (var harness =
-                new AppHarness(directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
+        try (var harness = new AppHarness(
+                directory.resolve("state"), LogProviders.installed(), "embedded:" + directory.resolve("log"))) {
             List.of("in", "out").forEach(topic -> harness.createTopic(topic, 1));
             write(harness, IntStream.range(0, rows), "x".repeat(1_000));
             runJoined(harness, "first", _ -> true);
