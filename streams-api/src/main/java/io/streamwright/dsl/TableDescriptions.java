@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ final class TableDescriptions {
 
     // By the ids of the tables that were described so far, which include the parents of the next.
     private final Set<Integer> readWithState = new HashSet<>();
+    private final Map<String, Integer> tablesByStore = new HashMap<>();
     private final Map<Integer, List<String>> keyStoresByTable = new HashMap<>();
 
     /** Must run before any table is lowered, because it adds to their roles. */
@@ -96,6 +98,10 @@ final class TableDescriptions {
 
     private void noteLookups(TableNode table) {
         Optional<Materialization> store = roles.storeOf(table);
+        store.ifPresent(kept -> tablesByStore.put(kept.storeName(), table.id()));
+        if (table instanceof Suppression suppression) {
+            tablesByStore.put(suppression.rule().store(), table.id());
+        }
         keyStoresByTable.put(table.id(), store.isPresent() ? List.of(store.get().storeName()) : keyStoresBefore(table));
         if (store.isEmpty() && computesWithState(table)) {
             readWithState.add(table.id());
@@ -185,7 +191,12 @@ final class TableDescriptions {
             PlanNode table, List<String> keyStores, boolean usesState, Supplier<TableLookup<Object, Object>> lookup) {
         return keyStores.isEmpty()
                 ? empty()
-                : Optional.of(new LookedUpRows(keyStores, usesState, lookup, () -> WindowLineage.of(plan, table.id())));
+                : Optional.of(new LookedUpRows(
+                        keyStores,
+                        usesState,
+                        lookup,
+                        store -> lookups.of(Objects.requireNonNull(tablesByStore.get(store))),
+                        () -> WindowLineage.of(plan, table.id())));
     }
 
     private boolean computesWithState(TableNode table) {
@@ -215,8 +226,27 @@ final class TableDescriptions {
             List<String> keyStores,
             boolean usesState,
             Supplier<TableLookup<Object, Object>> lookup,
+            Function<String, TableLookup<Object, Object>> lookupOfStore,
             Supplier<UpstreamWindows> windows)
             implements TableRows {
+        @Override
+        public @Nullable Object forwardedBy(ProcessorContext<?, ?> context, String store, Object key) {
+            try (var rows = lookupOfStore.apply(store).open(context, TableLookup.Moment.FORWARDED)) {
+                return ValueAndTimestamp.getValueOrNull(rows.find(key));
+            }
+        }
+
+        @Override
+        public @Nullable Object valueGiven(
+                ProcessorContext<?, ?> context, Object key, Map<String, @Nullable Object> values, long timestamp) {
+            Map<String, Optional<ValueAndTimestamp<Object>>> given = new HashMap<>();
+            values.forEach(
+                    (store, value) -> given.put(store, Optional.ofNullable(ValueAndTimestamp.make(value, timestamp))));
+            try (var rows = lookup.get().openGiven(context, new Given(given, Set.of()))) {
+                return ValueAndTimestamp.getValueOrNull(rows.find(key));
+            }
+        }
+
         @Override
         public TableRows.Reader open(ProcessorContext<?, ?> context) {
             TableLookup.Rows<Object, Object> rows = lookup.get().open(context, TableLookup.Moment.FORWARDED);

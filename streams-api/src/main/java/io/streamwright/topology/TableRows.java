@@ -30,6 +30,14 @@ public interface TableRows {
         public static final Given NOTHING = new Given(Map.of(), Set.of());
     }
 
+    /** Returns the value that a table or suppression before this one has last forwarded, given its store. Runs no operator. */
+    @Nullable
+    Object forwardedBy(ProcessorContext<?, ?> context, String store, Object key);
+
+    /** Returns the value that a key would have if some of those had forwarded other values, given by their stores. */
+    @Nullable
+    Object valueGiven(ProcessorContext<?, ?> context, Object key, Map<String, @Nullable Object> values, long timestamp);
+
     /** Confined to the task's thread. */
     interface Reader extends AutoCloseable {
         /** Returns a row; null if there is none. */

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** A record in a dead letter topic, with what the headers of the built-in handlers say about it. Immutable. */
 public final class DeadLetter {
@@ -135,7 +136,15 @@ public final class DeadLetter {
         // A table's update is repeated only for the aggregations that lack it.
         boolean isUpdate = held().isPresent()
                 && !headers.text(DeadLetterHeaders.AGGREGATIONS).isEmpty();
-        return !isUpdate && !headers.text(DeadLetterHeaders.EFFECTS).equals("none");
+        return !isUpdate
+                && !isNoted()
+                && !headers.text(DeadLetterHeaders.EFFECTS).equals("none");
+    }
+
+    /** Returns whether it is a table's update that a replay gives only to the aggregations which still lack it. */
+    boolean isNoted() {
+        return !headers.text(DeadLetterHeaders.AGGREGATIONS).isEmpty()
+                && new RecordHeaders(record.headers()).lastHeader(DeadLetterHeaders.NOTED) != null;
     }
 
     long lastEdit() {

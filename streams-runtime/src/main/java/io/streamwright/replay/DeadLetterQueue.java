@@ -66,13 +66,14 @@ import org.slf4j.LoggerFactory;
  * records have been deleted from that topic, those instances keep their rows instead, and warn that they lack the
  * replayed ones.
  *
- * <p>A replay repairs a skipped update of a table if an adder or subtractor has failed, or a foreign-key join behind
- * one of its topics. For a cached update, it also covers the selector of {@code groupBy}, and a filter or mapping
- * without a store before it; but not with windows, stores with headers or the replacement jars. Any other step between
- * tables needs a rebuild, as does a row of a fill, and an update that has no dead letter or was too large for one.
+ * <p>A replay repairs a skipped update of a table in an aggregation, if any step has failed from the nearest stores before it up to its
+ * adder, and in a foreign-key join behind one of its topics. Any other store needs a rebuild.
  *
- * <p>A replayed update follows any later updates of its row. A map or set can then regain a deleted row, and must be
- * rebuilt.
+ * <p>An aggregation has no note of a skipped update if it has no changelog, if the ACLs deny the topic of notes, or if Kafka Streams or an
+ * earlier release has skipped it. Nor has it for a step before its repartition topic if its rows come, without a store between, from a
+ * transformer with stores or a join whose sides derive from one table. Its row's next update then subtracts a value that was never added. A
+ * replay makes up for that if the dead letter has both values, but comes after the later updates. A map or set must then be rebuilt. A note
+ * behind the topic is found by the bytes of the value, so the grouping's serde must write equal values alike.
  *
  * <p>A row is {@code UNORDERED} if its topic has deleted the record, or if {@code toTable} follows a repartition or merge. After a rescale, a
  * row whose key has moved to another partition is {@code UNORDERED} too, if compaction may have removed a later tombstone of that key.

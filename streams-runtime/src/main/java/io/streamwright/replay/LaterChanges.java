@@ -119,7 +119,8 @@ final class LaterChanges {
                                     "store " + store
                                             + " may get an update twice, because only its failing step was skipped. Rename it to rebuild it"));
         }
-        String aggregations = deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS);
+        // A reset or a rebuild ends the notes too.
+        String aggregations = deadLetter.isNoted() ? "" : deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS);
         long position = deadLetter.origin(history).history();
         // The history notes a rescale like a reset that reads nothing again.
         boolean mayBeReset = history.isUndone(position, rewind -> rewind.backTo() == Rewind.NO_ENTRY);

@@ -8,6 +8,7 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.SubstituteIds;
 import io.streamwright.change.edit.TaskEdits;
+import io.streamwright.change.fill.SentRows;
 import io.streamwright.change.replay.ReplayFeed;
 import io.streamwright.change.replay.TaskReplays;
 import io.streamwright.change.shadow.HeldRecords;
@@ -162,8 +163,8 @@ final class Engine {
     private void connectSources(TaskAccess task) {
         TaskEdits.connectFormerRows(task);
         definitions.connectCorrections(task);
-        definitions.fills().connect(task);
-        TaskReplays.connect(replays, task);
+        Optional<SentRows> sentRows = definitions.fills().connect(task);
+        TaskReplays.connect(replays, task, sentRows);
         TaskEdits.connect(task);
         task.addKeeper(new HeldRecords(task, services.topology()));
     }

@@ -14,7 +14,6 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.OutputPartitioner;
-import io.streamwright.migration.LedgerTopic;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Loops;
 import io.streamwright.loop.MemoryBudget;
@@ -110,6 +109,7 @@ final class InstanceStart {
         }
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
+        steps.run("create the internal topics", () -> verified.definitions().openSkipTopics(layout.current(), config));
         deleteReplacedState();
         topics.lookUpOutputs(verified.isShadow());
         Joined joined = joinGroup(member, participant, remainsInGroup);

@@ -2,21 +2,28 @@ package io.streamwright.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsConfig;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.Fills;
+import io.streamwright.change.replay.LackedUpdates;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.TopicCreation;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
+import io.streamwright.runtime.topics.SkipTopics;
 import io.streamwright.settings.Strictness;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
+import io.streamwright.store.SkipStores;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
@@ -60,6 +67,9 @@ final class TaskDefinitions {
     private final SerdeFactory newKeySerde;
     private final SerdeFactory newValueSerde;
 
+    /** The partition counts of the usable {@link SkipStores}, by their owners. Volatile: set by the starting thread. */
+    private volatile Map<String, Integer> skipStores = Map.of();
+
     TaskDefinitions(AppServices services, EngineLog log) {
         this(services, log, Map.of(), new Fills(services.topology()), _ -> {}, Set.of(), Set.of(), _ -> {});
     }
@@ -89,6 +99,18 @@ final class TaskDefinitions {
         this.offsetHistory =
                 new OffsetHistory(log, settings.applicationId(), settings.stateDirectory(), Clock.system());
         this.tracing = Tracing.load(settings.applicationId(), settings.configs());
+    }
+
+    /** Finds or creates the topics in which tasks note skipped updates. Call it before any task opens. */
+    void openSkipTopics(TaskLayout layout, StreamsConfig config) {
+        var topics = new SkipTopics(
+                new TopicCreation(log.topics(), config.topicSettings()),
+                settings.applicationId(),
+                InternalTopicSettings.of(config).compacted());
+        skipStores = topics.open(
+                LackedUpdates.ownersOfNotes(topology),
+                layout,
+                Suppliers.memoize(() -> settings.task().newHandlers().get().maySkip())::get);
     }
 
     /** Returns the topics that only an earlier version has written. */
@@ -167,6 +189,10 @@ final class TaskDefinitions {
             boolean writesChangelog =
                     changelog.isPresent() && node.sourceAsChangelog().isEmpty();
             stores.add(new TaskStore(node.builder(), changelog, writesChangelog, settings.extraRetentionMs()));
+            if (spec.id().partition() < skipStores.getOrDefault(name, 0)) {
+                stores.add(SkipStores.definitionFor(
+                        node.builder(), settings.applicationId(), spec.id().partition()));
+            }
             if (editedStores.contains(name)) {
                 stores.add(RowEdits.definitionFor(
                         node.builder(), settings.applicationId(), spec.id().partition()));

@@ -15,6 +15,7 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.migration.RecordedKinds;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.store.SkipStores;
 import io.streamwright.task.graph.SkippedOffsets;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.MovedTimes;
@@ -85,7 +86,10 @@ final class Redistribution {
             deployment.put(
                     name, store.rescaled(changelog, input -> growth.of(input).after(), hashedInputs(name)));
         });
-        manifest.edits().forEach((name, edits) -> moved.put(edits.name(), moveEdits(name, edits)));
+        manifest.edits().forEach((name, edits) -> moved.put(edits.name(), moveBeside(name, edits, RowMove::edits)));
+        topics.forEach((name, notes) -> SkipStores.ownerOf(manifest.applicationId(), name)
+                .filter(growth.used::containsKey)
+                .ifPresent(owner -> moved.put(name, moveBeside(owner, notes, RowMove::skips))));
         manifest.topics().stream()
                 .filter(manifest::holdsReplays)
                 .forEach(replays ->
@@ -151,12 +155,13 @@ final class Redistribution {
                 .toList());
     }
 
-    private SavedTopic moveEdits(String store, SavedTopic edits) {
+    /** Moves the records of a topic that follow the rows of a store. */
+    private SavedTopic moveBeside(String store, SavedTopic topic, Consumer<RowMove> move) {
         List<RecordFile.Writer> targets = Stream.generate(draft::newFile)
                 .limit(growth.ofTasks(requireNonNull(growth.used.get(store))).after())
                 .toList();
-        new RowMove(placementOf(store), directory, edits.files(), targets).edits();
-        return edits.withPartitions(targets.stream()
+        move.accept(new RowMove(placementOf(store), directory, topic.files(), targets));
+        return topic.withPartitions(targets.stream()
                 .map(file -> SavedTopic.Partition.of(file.finish()))
                 .toList());
     }

@@ -12,10 +12,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.StoreBuilder;
-import io.streamwright.state.Stores;
 import io.streamwright.state.spec.SessionStoreSpec;
-import io.streamwright.state.spec.SpecifiedStoreBuilder;
-import io.streamwright.state.spec.StoreLocation;
 import io.streamwright.state.spec.WindowStoreSpec;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.versioned.VersionedStore;
@@ -29,9 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +60,8 @@ public final class RowEdits {
         return applicationId + "-" + storeOf(edited) + "-changelog";
     }
 
-    /** Defines the store for a task. It needs a disk only if the edited store does. */
     public static TaskStore definitionFor(StoreBuilder<?> edited, String applicationId, int partition) {
-        String name = storeOf(edited.name());
-        boolean isInMemory = edited instanceof SpecifiedStoreBuilder<?> builder
-                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY));
-        return new TaskStore(
-                Stores.keyValueStoreBuilder(
-                        isInMemory ? Stores.inMemoryKeyValueStore(name) : Stores.persistentKeyValueStore(name),
-                        Serdes.Bytes(),
-                        Serdes.ByteArray()),
-                Optional.of(new TopicPartition(changelogOf(applicationId, edited.name()), partition)),
-                true);
+        return TaskStore.beside(edited, storeOf(edited.name()), changelogOf(applicationId, edited.name()), partition);
     }
 
     /** Returns the changelog record that stores an edit. */
@@ -137,6 +122,12 @@ public final class RowEdits {
 
     public static Object keyIn(StateStore table, byte[] key) {
         return ((TypedStore<?, ?>) table).binding().serdes().readKey(Bytes.wrap(key));
+    }
+
+    /** Deserializes the key of a changelog record, with its window. */
+    @SuppressWarnings("unchecked") // the key comes from the store's own serde
+    public static Object rowKeyIn(StateStore table, byte[] id) {
+        return keyOf((TypedStore<Object, Object>) table, id, LogRecord.NO_HEADERS);
     }
 
     public static @Nullable Object valueIn(StateStore table, byte @Nullable [] value) {

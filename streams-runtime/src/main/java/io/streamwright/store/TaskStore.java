@@ -1,9 +1,12 @@
 package io.streamwright.store;
 
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.Stores;
 import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.state.spec.StoreLocation;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
 
 /**
  * The definition of one store of a task.
@@ -38,6 +41,19 @@ public record TaskStore(
     /** Defines a store whose changelog records expire with their windows. */
     public TaskStore(StoreBuilder<?> builder, Optional<TopicPartition> changelog, boolean writesChangelog) {
         this(builder, changelog, writesChangelog, 0);
+    }
+
+    /** Defines a store of bytes that the engine keeps beside one of the topology. It needs a disk only if that one does. */
+    static TaskStore beside(StoreBuilder<?> owner, String name, String changelog, int partition) {
+        boolean isInMemory = owner instanceof SpecifiedStoreBuilder<?> builder
+                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY));
+        return new TaskStore(
+                Stores.keyValueStoreBuilder(
+                        isInMemory ? Stores.inMemoryKeyValueStore(name) : Stores.persistentKeyValueStore(name),
+                        Serdes.Bytes(),
+                        Serdes.ByteArray()),
+                Optional.of(new TopicPartition(changelog, partition)),
+                true);
     }
 
     /** Returns the store's name. */

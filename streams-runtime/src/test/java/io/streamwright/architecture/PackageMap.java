@@ -68,7 +68,7 @@ final class PackageMap {
             change.input  : topology log assign control loop store task.input control.topic
             change.deploy : PUBLIC topology loop log store rows assign task.input control change.fill change.replay change.input change.correct control.topic migration
             change.shadow : PUBLIC topology loop log assign store task task.input task.graph task.time rows control change.input control.topic
-            change.command: . errors topology loop log assign task.input task.graph control change.replay change.input control.topic migration
+            change.command: . errors topology loop log store assign task.input task.graph control change.replay change.input control.topic migration
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph change.fill rows change.replay control task.sink change.deploy change.shadow change.correct change.edit change.input control.topic migration
             micrometer    : loop runtime

@@ -29,6 +29,7 @@ import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.savepoint.SimulatedSavepoint;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +62,9 @@ final class ReplayAfterChangeTest {
     private Properties settings;
     private int savepoints;
     private volatile String broken = "";
+
+    /** Without a changelog, an aggregation has no notes of its skipped updates, as without their ACL or in earlier releases. */
+    private boolean hasNotes = true;
 
     @BeforeEach
     void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
@@ -244,7 +249,20 @@ final class ReplayAfterChangeTest {
     }
 
     @Test
-    void resetHasEmptiedTheTable_commandWarnsOfItsEarlierUpdates() throws InterruptedException {
+    void resetHasEmptiedTheTable_replayLeavesItsEarlierUpdatesOut() throws InterruptedException {
+        skip("selector", totals("mapped", "total"), "c", "100");
+        ApplicationReset.of(settings).run();
+        harness.write("in", "a", "1");
+
+        replay();
+
+        assertThat(warnings).isEmpty();
+        assertThat(run(totals("mapped", "total"))).containsEntry("total", "1");
+    }
+
+    @Test
+    void resetHasEmptiedTheTable_commandWarnsOfUpdatesWithoutNotes() throws InterruptedException {
+        hasNotes = false;
         skip("selector", totals("mapped", "total"), "c", "100");
         ApplicationReset.of(settings).run();
 
@@ -255,8 +273,9 @@ final class ReplayAfterChangeTest {
 
     @ParameterizedTest
     @CsvSource({"100,101,0", "5,6,1", ",1,1"})
-    void updateIsReplayed_taskWarnsIfItsRowHasChanged(String value, String total, int count)
+    void updateWithoutANoteIsReplayed_taskWarnsIfItsRowHasChanged(String value, String total, int count)
             throws InterruptedException {
+        hasNotes = false;
         Topology topology = totals("mapped", "total");
         skip("selector", topology, "a", "1", "c", "100");
         harness.write("in", "c", value);
@@ -271,7 +290,8 @@ final class ReplayAfterChangeTest {
     }
 
     @Test
-    void adderHasFailed_commandWarnsOfTheOrder() throws InterruptedException {
+    void adderWithoutNotesHasFailed_commandWarnsOfTheOrder() throws InterruptedException {
+        hasNotes = false;
         skip("adder", totals("mapped", "total"), "c", "100");
 
         replay();
@@ -280,11 +300,12 @@ final class ReplayAfterChangeTest {
     }
 
     @Test
-    void onlyOneValueFitsTheDeadLetter_itKeepsTheNewOne_andIsNotReplayed() throws InterruptedException {
+    void onlyOneValueFitsTheDeadLetter_itKeepsTheNewOne_andIsNotReplayedWithoutANote() throws InterruptedException {
+        hasNotes = false;
         var builder = new StreamsBuilder();
         builder.<String, String>table("in", Materialized.as("rows"))
                 .groupBy((key, value) -> KeyValue.pair("all", checked("selector", value.strip())))
-                .count(Materialized.as("total"));
+                .count(total("total"));
         Topology topology = builder.build(settings);
         String padding = " ".repeat(600_000);
         skip("selector", topology, "c", "1" + padding);
@@ -300,6 +321,7 @@ final class ReplayAfterChangeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void earlierReleaseHasRunSince_commandWarnsOnlyOfOlderDeadLetters(boolean startsFirst) throws InterruptedException {
+        hasNotes = false;
         Topology topology = totals("mapped", "total");
         skip("adder", topology, "c", "100");
         Savepoints tool = Savepoints.of(settings);
@@ -406,6 +428,11 @@ final class ReplayAfterChangeTest {
         assertThat(loggedBy("TaskSkips", builder.build(settings))).anyMatch(line -> line.contains("topics [out]"));
     }
 
+    private <V> Materialized<String, V, KeyValueStore<Bytes, byte[]>> total(String name) {
+        Materialized<String, V, KeyValueStore<Bytes, byte[]>> store = Materialized.as(name);
+        return hasNotes ? store : store.withLoggingDisabled();
+    }
+
     private List<String> loggedBy(String logger, Topology topology) {
         return Warnings.of("io.streamwright.change.replay." + logger, () -> assertDoesNotThrow(() -> run(topology)));
     }
@@ -459,7 +486,7 @@ final class ReplayAfterChangeTest {
                             () -> "0",
                             (key, value, sum) -> sum(sum, checked("adder", value)),
                             (key, value, sum) -> sum(sum, "-" + value),
-                            Materialized.as(store))
+                            total(store))
                     .toStream((key, sum) -> store)
                     .to("out");
         }

@@ -104,7 +104,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
             hasWarned = true;
             logger.warn(
                     "task={} store {} subtracts a row from a group that has none, so its results may be wrong. The logic before it may have"
-                            + " changed, an update may have been skipped, or an aggregator may have returned null too early. Rename the store to rebuild it",
+                            + " changed, or an aggregator may have returned null too early. Rename the store to rebuild it",
                     context().taskId(),
                     role.store().orElseThrow());
         }

@@ -4,6 +4,7 @@ import static java.util.Optional.empty;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.change.fill.Stage.Action;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -173,6 +175,12 @@ public final class FillPlan {
     /** Returns the header with which an update reaches only some of the aggregations that share a topic. */
     public Header headerTo(List<String> stores) {
         return routeOf(Route.encode(stores, Set.of())).header();
+    }
+
+    /** Returns whether a record of a repartition topic with these headers reaches an operator that reads it. */
+    public boolean isMeantFor(Headers headers, String node) {
+        Header route = Iterables.getFirst(headers.headers(Route.HEADER), null);
+        return route == null || routeOf(Bytes.wrap(route.value())).nodes().contains(node);
     }
 
     Route routeOf(Bytes header) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It stands between a task's nodes only once it has something to decide. Confined to the task's thread.
  */
-final class FillRouter implements Router {
+final class FillRouter implements Router, SentRows {
     private final FillPlan plan;
     private final NodeCalls nodes;
     private final StoreAccess stores;
@@ -54,6 +54,8 @@ final class FillRouter implements Router {
 
     /** The quiet tables whose rows come through topics, and so race with their deletions. */
     private final Set<String> racing = new HashSet<>();
+
+    private final Map<String, Sender> senders = new HashMap<>();
 
     private boolean isInstalled;
 
@@ -163,6 +165,41 @@ final class FillRouter implements Router {
     /** Sends a row of the current stage. */
     void send(Stage current, Record<@Nullable Object, @Nullable Object> row) {
         along(current.route().orElse(null), Set.of(), () -> nodes.deliver(current.node(), row));
+    }
+
+    @Override
+    public boolean isSendingRow() {
+        return route != null;
+    }
+
+    @Override
+    public boolean withholds(TableOperator aggregation, Object key) {
+        String gate = aggregation.topics().orElseThrow().gate();
+        return stage != null
+                && closed.contains(gate)
+                && plan.targets().contains(aggregation)
+                && !(stage.gate().equals(Optional.of(gate)) && isSent.test(key));
+    }
+
+    @Override
+    public void sendThrough(String node, Sender sender) {
+        senders.put(node, sender);
+    }
+
+    /** Runs a stage's work for one key. */
+    void run(Stage current, Object key, Runnable work) {
+        Sender sender = senders.get(current.node());
+        if (sender == null) {
+            work.run();
+        } else {
+            Set<String> ends = current.route().orElseThrow().mutedBy().keySet();
+            sender.send(
+                    key,
+                    plan.targets().stream()
+                            .filter(table -> ends.contains(table.node()))
+                            .toList(),
+                    work);
+        }
     }
 
     /** Runs work whose records do not reach some nodes. */

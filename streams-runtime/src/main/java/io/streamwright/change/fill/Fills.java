@@ -61,12 +61,12 @@ public final class Fills {
     }
 
     /** Gives a new task its part of the fill, if it can have one. */
-    public void connect(TaskAccess task) {
+    public Optional<SentRows> connect(TaskAccess task) {
         FillPlan current = plan;
         Optional<LookupWatch> watch = lookups.flatMap(wait -> wait.connect(task, current));
         SubTopology part = task.definition().subTopology();
         if (!concern(part)) {
-            return;
+            return Optional.empty();
         }
 
         if (watch.isEmpty()) {
@@ -82,6 +82,7 @@ public final class Fills {
                     plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
                             router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
         }
+        return Optional.of(router);
     }
 
     /** Returns whether a sub-topology can take part in a fill. Its rows may still be in topics after the fill was removed. */

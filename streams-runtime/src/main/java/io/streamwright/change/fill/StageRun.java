@@ -63,7 +63,7 @@ final class StageRun implements AutoCloseable {
         nodes.runUnit(stage.node(), List.of(stage.target(), stage.keyStore(), listed.position()), stored, () -> {
             Object key = listed.key().read();
             if (!stores.anyLists(stage.earlierStores(), key)) {
-                handle(key, rowOf(listed, key), stored.timestamp());
+                router.run(stage, key, () -> handle(key, rowOf(listed, key), stored.timestamp()));
             }
         });
     }

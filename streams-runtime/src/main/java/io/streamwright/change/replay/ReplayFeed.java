@@ -52,6 +52,7 @@ public final class ReplayFeed {
     private final Executor searches;
     private final Supplier<RowPaths> paths;
     private final Supplier<UpdatePaths> updates;
+    private final Supplier<List<Grouping>> groupings;
     private final Supplier<EditMarks> edits;
     private final Map<Runnable, Set<TopicPartition>> subscribers = new ConcurrentHashMap<>();
 
@@ -81,6 +82,7 @@ public final class ReplayFeed {
         this.fills = fills;
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
         this.edits = Suppliers.memoize(() -> fills.recorded().edits());
+        this.groupings = Suppliers.memoize(() -> Grouping.allOf(topology));
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
@@ -88,6 +90,10 @@ public final class ReplayFeed {
 
     UpdatePaths updates() {
         return updates.get();
+    }
+
+    List<Grouping> groupings() {
+        return groupings.get();
     }
 
     EditMarks edits() {

@@ -6,6 +6,7 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.HashCode;
+import io.streamwright.change.fill.SentRows;
 import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.errors.StreamsException;
@@ -31,6 +32,7 @@ import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +69,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private final ReplayFeed feed;
     private final TaskAccess task;
     private final TaskSkips skips;
+    private final LackedUpdates lacked;
     private final Map<TopicPartition, String> sources;
     private final Map<TopicPartition, InputQueue> queues;
     private final TaskContext context;
@@ -92,8 +95,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     private record RowKey(TopicPartition input, @Nullable Bytes key) {}
 
-    private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips) {
+    private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips, LackedUpdates lacked) {
         this.skips = skips;
+        this.lacked = lacked;
         this.feed = feed;
         this.task = task;
         this.sources = task.definition().inputs();
@@ -104,12 +108,13 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     /** Makes a new task take its replays, as soon as the feed has one for it. */
-    public static void connect(ReplayFeed feed, TaskAccess task) {
+    public static void connect(ReplayFeed feed, TaskAccess task, Optional<SentRows> fill) {
         var marks = new SkipMarks(task);
         task.addKeeper(marks);
-        var skips = new TaskSkips(feed, task, marks);
+        LackedUpdates lacked = LackedUpdates.connect(feed, task, fill);
+        var skips = new TaskSkips(feed, task, marks, lacked);
         task.nodes().assessSkipsWith(skips);
-        Runnable start = () -> new TaskReplays(feed, task, skips).start();
+        Runnable start = () -> new TaskReplays(feed, task, skips, lacked).start();
         task.context()
                 .rollback()
                 .register(feed.subscribe(task.definition().inputs().keySet(), () -> task.post(start)));
@@ -210,7 +215,8 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         InputQueue input = requireNonNull(queues.get(replay.input()));
         Unit unit = Unit.LEFT_OUT;
         if (replay.isUpdate()) {
-            unit = repeatUpdate(replay);
+            Header row = new RecordHeaders(replay.record().headers()).lastHeader(DeadLetterHeaders.NOTED);
+            unit = row == null ? repeatUpdate(replay) : sendNotedRow(replay, row.value());
         } else if (outcome == ReplayState.APPLIED) {
             unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
@@ -241,7 +247,36 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         return feed.builds().isListed(store, update.aggregations());
     }
 
-    /** Emits a table's update again, for the aggregations that still lack it. */
+    /** Sends a row as it is now to the aggregations that still have a note of it. */
+    private Unit sendNotedRow(Replay update, byte[] id) {
+        Map<Optional<UnsentUpdates>, List<TableOperator>> owed = feed.updates().tables.all().stream()
+                .filter(table ->
+                        table.store().filter(store -> isOwed(update, store)).isPresent())
+                .collect(Collectors.groupingBy(
+                        table -> lacked.senderTo(table, update.holder()), LinkedHashMap::new, Collectors.toList()));
+        skips.reportOutdated(UpdatePaths.storesOf(owed.getOrDefault(Optional.empty(), List.of())));
+        List<UnsentUpdates> senders =
+                owed.keySet().stream().flatMap(Optional::stream).toList();
+        if (senders.isEmpty()) {
+            return Unit.LEFT_OUT;
+        }
+        task.flushCaches();
+        LogRecord row = update.record();
+        var shown = new HeldResult(
+                new byte[0], row.key(), row.value(), row.timestamp(), ReplayMark.headersOf(update), Optional.empty());
+        nodes.runUnit(senders.getFirst().sender(), update.id(), shown, () -> {
+            nodes.skipOnlyStepsOfUnit(); // so that another failure is noted
+            var cause = new Record<@Nullable Object, @Nullable Object>(
+                    RowEdits.rowKeyIn(context.stores().store(update.holder()), id),
+                    null,
+                    row.timestamp(),
+                    new RecordHeaders(row.headers()).remove(DeadLetterHeaders.NOTED));
+            senders.forEach(sender -> sender.repeat(cause, requireNonNull(owed.get(Optional.of(sender)))));
+        });
+        return Unit.STEP;
+    }
+
+    /** Emits an update that has no note again, for the aggregations that lacked it. */
     private Unit repeatUpdate(Replay update) {
         UpdatePaths ways = feed.updates();
         Optional<TableOperator> table = ways.tables.ofStore(update.holder()).filter(skips::isReadable);
@@ -370,7 +405,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         if (decoded == null) {
             return Unit.LEFT_OUT;
         }
-        decoded.headers().remove(DeadLetterHeaders.REPLAY_MARK);
+        decoded.headers().remove(DeadLetterHeaders.REPLAY_MARK).remove(DeadLetterHeaders.NOTED);
         nodes.without(excluded, () -> context.replaying(() -> task.processExtra(single)));
         return Unit.RECORD;
     }

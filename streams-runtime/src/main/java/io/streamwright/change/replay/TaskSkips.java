@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.streamwright.change.replay.UnsentUpdates.Unsent;
 import io.streamwright.control.Fill;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.slf4j.Logger;
@@ -33,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Works out which stores lack a record that a task skips.
  *
  * <p><b>Rule: if a table has an update that a store behind it lacks, then a replay gives it to that store, or a warning names the
- * store.</b> The dead letter of a cached update keeps both of its values. A sum takes it in any order, but not every aggregation
- * does, so a warning also names those that may get it after a later one.
+ * store.</b> Most aggregations have {@linkplain LackedUpdates a note} of it. For the others, the dead letter of a cached update keeps both of
+ * its values. A sum takes that in any order, but not every aggregation does, so a warning also names those that may get it after a later one.
  *
  * <p>Confined to the task's thread.
  */
@@ -44,7 +46,9 @@ final class TaskSkips implements SkipImpact {
     private final ReplayFeed feed;
     private final TaskAccess task;
     private final SkipMarks marks;
+    private final LackedUpdates lacked;
     private final Set<String> reported = new HashSet<>();
+    private final Set<String> reportedNoted = new HashSet<>();
     private final Set<String> reportedAwaiting = new HashSet<>();
     private final Set<String> reportedOvertaken = new HashSet<>();
     private final Set<String> reportedOutputs = new HashSet<>();
@@ -61,10 +65,11 @@ final class TaskSkips implements SkipImpact {
      */
     private record Lack(List<String> awaiting, List<String> outdated) {}
 
-    TaskSkips(ReplayFeed feed, TaskAccess task, SkipMarks marks) {
+    TaskSkips(ReplayFeed feed, TaskAccess task, SkipMarks marks, LackedUpdates lacked) {
         this.feed = feed;
         this.task = task;
         this.marks = marks;
+        this.lacked = lacked;
     }
 
     @Override
@@ -75,6 +80,7 @@ final class TaskSkips implements SkipImpact {
         long lastEdit = replay.map(ReplayMark::lastEdit).orElse(feed.edits().lastEdit());
         add(headers, DeadLetterHeaders.EDIT, lastEdit == 0 ? "" : Long.toString(lastEdit));
         sourceOf(at)
+                .filter(_ -> !at.isDerived() || lacked.unsentAt(at).isEmpty()) // its replay brings no row to the source
                 .ifPresent(source -> feed.paths()
                         .describe(source, SinkTopic.sinkIn(at.headers().toArray()))
                         .forEach((name, value) -> add(headers, name, value)));
@@ -88,8 +94,14 @@ final class TaskSkips implements SkipImpact {
                             headers,
                             DeadLetterHeaders.STATEFUL,
                             String.join(",", feed.paths().statefulBehind(start))));
+        } else if (at.isDerived() && !lacked.unsentAt(at).isEmpty()) {
+            Unsent row = lacked.unsentAt(at).getFirst();
+            addHolder(row.store(), headers);
+            addNoted(row.id(), headers);
         } else if (at.isDerived()) {
             addUpdate(facts.emission().orElseThrow(), headers);
+        } else if (!lacked.readersAt(at).isEmpty()) {
+            addNoted(new byte[0], headers);
         } else {
             // Behind the repartition topic, no task can tell whether the row has changed since.
             add(headers, DeadLetterHeaders.STATEFUL, String.join(",", lack.awaiting));
@@ -106,19 +118,31 @@ final class TaskSkips implements SkipImpact {
         return (at.isDerived() ? failed : failed.withPath(0)).toText();
     }
 
-    /** Equal updates can follow each other, and one can fail in several branches, so each dead letter has an id of its own. */
+    /** A record that fails in its replay has the header already. */
+    private static void addNoted(byte[] row, Headers headers) {
+        if (headers.lastHeader(DeadLetterHeaders.NOTED) == null) {
+            headers.add(DeadLetterHeaders.NOTED, row);
+        }
+    }
+
     private void addUpdate(Emission update, Headers headers) {
-        String store = requireNonNull(feed.updates().tables.ofNode(update.node()))
-                .store()
-                .orElseThrow();
+        addHolder(
+                requireNonNull(feed.updates().tables.ofNode(update.node()))
+                        .store()
+                        .orElseThrow(),
+                headers);
+        headers.add(
+                DeadLetterHeaders.OLD_VALUE,
+                update.result().replaced().orElseThrow().bytes());
+    }
+
+    /** Equal updates can follow each other, and one can fail in several branches, so each dead letter has an id of its own. */
+    private void addHolder(String store, Headers headers) {
         TopicPartition input = task.definition().inputs().keySet().iterator().next();
         add(
                 headers,
                 DeadLetterHeaders.HELD,
                 new HeldRecord(store, Long.toHexString(Nonces.next()), input, -1).toText());
-        headers.add(
-                DeadLetterHeaders.OLD_VALUE,
-                update.result().replaced().orElseThrow().bytes());
     }
 
     private static void add(Headers headers, String name, String value) {
@@ -143,13 +167,39 @@ final class TaskSkips implements SkipImpact {
                 .isPresent()) {
             reportOutputs(feed.updates().outputsFrom(stoppedAt(at, facts.emission())));
         }
+        List<TableOperator> following = Stream.concat(unsentTo(at).stream(), lacked.readersAt(at).stream())
+                .toList();
+        reportNoted(storesOf(lacked.skipped(at, facts, lack.awaiting)));
+        List<String> unnoted = apartFrom(following, lack.awaiting);
         if (!deadLetterTopics.isEmpty()) {
-            reportAwaiting(lack.awaiting);
+            reportAwaiting(unnoted);
         } else {
-            reportOutdated(lack.awaiting);
+            reportOutdated(unnoted);
             stoppedAt
                     .filter(_ -> !at.isDerived())
-                    .ifPresent(node -> reportOutdated(storesOf(feed.updates().derivedFrom(node))));
+                    .ifPresent(node -> reportOutdated(
+                            apartFrom(following, storesOf(feed.updates().derivedFrom(node)))));
+        }
+    }
+
+    private List<TableOperator> unsentTo(FaultContext at) {
+        return lacked.unsentAt(at).stream().map(Unsent::aggregation).distinct().toList();
+    }
+
+    /** Leaves out the stores of some aggregations, and those behind them. */
+    private List<String> apartFrom(List<TableOperator> aggregations, List<String> stores) {
+        List<String> others = new ArrayList<>(stores);
+        aggregations.forEach(table -> others.removeAll(storesOf(feed.updates().derivedFrom(table.node()))));
+        return others;
+    }
+
+    private void reportNoted(List<String> stores) {
+        if (reportedNoted.addAll(stores)) {
+            LOG.warn(
+                    "task {} has skipped an update of a table, which stores {} lack until the row changes again or its dead letter is"
+                            + " replayed (logged once)",
+                    task.context().environment().taskId(),
+                    stores);
         }
     }
 
@@ -272,7 +322,9 @@ final class TaskSkips implements SkipImpact {
                         .flatMap(source -> feed.paths().aggregationsOf(source).values().stream())
                         .filter(store -> !(precedesFill && fill.targets().contains(store)))
                         .toList(),
-                facts.hasEffects() ? storesOf(feed.updates().subtractingBehind(at.processorNodeId())) : List.of());
+                facts.hasEffects()
+                        ? apartFrom(unsentTo(at), storesOf(feed.updates().subtractingBehind(at.processorNodeId())))
+                        : List.of());
     }
 
     private Lack ofResult(FaultContext at, Optional<Emission> emission) {
@@ -284,15 +336,19 @@ final class TaskSkips implements SkipImpact {
                 .map(update -> paths.tables.ofNode(update.node()))
                 .orElse(null);
         outdated.remove(table);
+        // The dead letter of a record that has waited in a store brings back that record.
+        List<TableOperator> noted = at.headers().lastHeader(HeldRecord.MARK) == null ? unsentTo(at) : List.of();
         // In the replacement jars, the dead letter has the update's last input record instead of the row.
-        List<TableOperator> awaiting = table != null && at.source() == null && isReadable(table)
+        List<TableOperator> awaiting = noted.isEmpty() && table != null && at.source() == null && isReadable(table)
                 ? paths.repeatableBehind(table, stoppedAt)
-                : List.of();
+                : noted;
+        TableOperator emitter =
+                emission.map(update -> paths.tables.ofNode(update.node())).orElse(null);
         outdated.removeAll(awaiting);
         // Those behind an awaiting aggregation follow it, unless the update had a second way to them.
         outdated.removeIf(next -> !awaiting.isEmpty()
                 && paths.tables.before(next, other -> !awaiting.contains(other)).stream()
-                        .noneMatch(other -> other.equals(table)));
+                        .noneMatch(other -> other.equals(emitter)));
         return new Lack(storesOf(awaiting), storesOf(outdated));
     }
 

@@ -104,6 +104,12 @@ public final class DeadLetterHeaders {
     /** The bytes of the value that a table's update has replaced. This header is part of the record. */
     public static final String OLD_VALUE = "__streamwright.old.value";
 
+    /**
+     * Present if the task has noted what the aggregations have in place of the update, so that a replay follows those notes. It has the changelog
+     * key of a row whose update was not sent, and is empty behind the repartition topic. This header is part of the record.
+     */
+    public static final String NOTED = "__streamwright.noted";
+
     /** The record is nothing but a row, which the next record of its key replaces. */
     public static final String ORDERED = "ordered";
 

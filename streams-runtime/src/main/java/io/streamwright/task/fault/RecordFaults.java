@@ -111,6 +111,10 @@ public final class RecordFaults implements TransactionalState {
     /** The released faults whose dead letters join the transaction if the task goes on. */
     private final List<RecordFault> caught = new ArrayList<>(0);
 
+    /** The failures that were skipped since the outermost call of {@link #skipsIn} began. */
+    private final List<FaultContext> watched = new ArrayList<>(0);
+
+    private int watchers;
     private boolean isContaining;
     private int runningUnits;
     private SkipScope scope = SkipScope.STEP;
@@ -192,6 +196,20 @@ public final class RecordFaults implements TransactionalState {
     public int unitStarted(boolean isSkippedWhole) {
         wholeUnits.set(runningUnits++, isSkippedWhole);
         return skips.size();
+    }
+
+    /** Runs work, and returns the failures in it that handlers have skipped. */
+    public List<FaultContext> skipsIn(Runnable work) {
+        int first = watched.size();
+        watchers++;
+        try {
+            work.run();
+            return watched.size() == first ? List.of() : List.copyOf(watched.subList(first, watched.size()));
+        } finally {
+            if (--watchers == 0) {
+                watched.clear();
+            }
+        }
     }
 
     /** Lets no skip end the running unit. */
@@ -735,6 +753,9 @@ public final class RecordFaults implements TransactionalState {
     }
 
     private void skip(Skip skip) {
+        if (watchers > 0) {
+            watched.add(skip.at());
+        }
         if (runningUnits == 0) {
             write(skip, skip.at().isDerived()); // a record that was only read, or else a punctuation
             return;

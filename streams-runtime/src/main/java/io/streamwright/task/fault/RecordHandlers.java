@@ -30,7 +30,8 @@ public record RecordHandlers(
         return new RecordHandlers(deserialization, processing, production, classifier, both);
     }
 
-    boolean maySkip() {
+    /** Returns false if they are known to skip nothing. */
+    public boolean maySkip() {
         return deserialization.getClass() != LogAndFailExceptionHandler.class
                 || processing.getClass() != LogAndFailProcessingExceptionHandler.class
                 || production.getClass() != DefaultProductionExceptionHandler.class;

@@ -15,6 +15,7 @@ import io.streamwright.task.fault.Suspects;
 import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.UndoLog;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ public abstract class GraphNode {
     @Nullable
     Router router;
 
+    private @Nullable Interceptor interceptor;
+
+    /** Whether it has a router or an interceptor. */
+    private boolean isDiverted;
+
     /** Null unless a failure behind this node must wait until it has finished its record. */
     @Nullable
     PostponedFault postponed;
@@ -92,6 +98,22 @@ public abstract class GraphNode {
     final void connect(List<GraphNode> children) {
         this.children = children.toArray(GraphNode[]::new);
         children.forEach(child -> child.isForwardedTo |= !isSource());
+    }
+
+    final void route(@Nullable Router next) {
+        router = next;
+        isDiverted = router != null || interceptor != null;
+    }
+
+    /** Puts an interceptor before any that the node has. */
+    final void intercept(Interceptor outer) {
+        Interceptor inner = interceptor;
+        interceptor = inner == null
+                ? outer
+                : (Record<@Nullable Object, @Nullable Object> record,
+                        Consumer<Record<@Nullable Object, @Nullable Object>> process) -> outer.deliver(
+                        record, (Record<@Nullable Object, @Nullable Object> passed) -> inner.deliver(passed, process));
+        isDiverted = true;
     }
 
     /** Returns whether one of the parents is a processor. */
@@ -180,9 +202,8 @@ public abstract class GraphNode {
             cursor.moveTo(children[index]);
             GraphNode child = children[index];
             try {
-                if (child.router != null) {
-                    cursor.undoLog().giveUp(); // a fill keeps track of the rows that pass
-                    child.router.deliver(child.name, own, child::processTimed);
+                if (child.isDiverted) {
+                    child.divert(own, cursor);
                 } else if (child.busy == null) {
                     child.process(own);
                 } else {
@@ -195,6 +216,23 @@ public abstract class GraphNode {
                 cursor.timestamp(own.timestamp());
                 cursor.record(own);
             }
+        }
+    }
+
+    private void divert(Record<@Nullable Object, @Nullable Object> record, Cursor cursor) {
+        if (router == null) {
+            processIntercepted(record);
+        } else {
+            cursor.undoLog().giveUp(); // a fill keeps track of the rows that pass
+            router.deliver(name, record, this::processIntercepted);
+        }
+    }
+
+    private void processIntercepted(Record<@Nullable Object, @Nullable Object> record) {
+        if (interceptor == null) {
+            processTimed(record);
+        } else {
+            interceptor.deliver(record, this::processTimed);
         }
     }
 

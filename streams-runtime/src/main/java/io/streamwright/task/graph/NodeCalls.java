@@ -6,6 +6,7 @@ import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.SkipImpact;
@@ -13,6 +14,7 @@ import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SourceRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,6 +74,40 @@ public final class NodeCalls {
     /** Fails the transaction if an error that a node's work has caught has a category, or is one of the network. */
     public void classify(String node, Exception error) {
         faults.classify(task.faultContext(node(node)), error);
+    }
+
+    /** Runs work within the current unit. If it throws, the node has failed for that record. */
+    public void runAs(String node, @Nullable Record<?, ?> record, Runnable work) {
+        try {
+            work.run();
+        } catch (Exception e) { // as above
+            faults.unprocessed(task.faultContext(node(node)), record, e);
+        }
+    }
+
+    /** Runs work, and returns the failures in it for which only a step was skipped. */
+    public List<FaultContext> skipsIn(Runnable work) {
+        return faults.skipsIn(work);
+    }
+
+    /** Lets no skip undo the current unit. */
+    public void skipOnlyStepsOfUnit() {
+        faults.skipOnlyStepsOfUnit();
+    }
+
+    public void intercept(String node, Interceptor interceptor) {
+        node(node).intercept(interceptor);
+    }
+
+    /** Returns the serialized input record that is being processed. */
+    public LogRecord input() {
+        return Objects.requireNonNull(task.cursor().raw(), "input record");
+    }
+
+    /** Deserializes a value as a source does for the input record that is being processed. */
+    public @Nullable Object readValue(String source, byte[] value) {
+        return ((SourceStep) node(source))
+                .readValue(Objects.requireNonNull(task.cursor().partition()), input(), value);
     }
 
     /** Returns how many records have left a node. */
@@ -186,7 +222,7 @@ public final class NodeCalls {
     }
 
     private void connectRouters() {
-        nodes.values().forEach(node -> node.router = gates != null && gates.concerns(node.name()) ? gates : router);
+        nodes.values().forEach(node -> node.route(gates != null && gates.concerns(node.name()) ? gates : router));
     }
 
     /** Returns a context that is connected to all stores. It belongs to a source, which has no schedules of its own. */

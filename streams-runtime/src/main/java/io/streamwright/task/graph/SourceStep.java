@@ -164,6 +164,11 @@ final class SourceStep extends GraphNode implements InputSource {
         return decoded;
     }
 
+    @Nullable
+    Object readValue(TopicPartition partition, LogRecord record, byte[] value) {
+        return values.deserialize(task.declaredName(partition.topic()), new RecordHeaders(record.headers()), value);
+    }
+
     /** Handles an exception of the timestamp extractor. Returns normally if the record should be skipped. */
     private void undated(Record<?, ?> record, Exception error) {
         if (FailedCasts.ofKeyOrValue(error, record)) {

@@ -10,6 +10,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
@@ -18,8 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A skipped update of a table can be replayed, or a warning names the stores that lack it. */
@@ -58,8 +61,11 @@ final class SkippedUpdatesTest {
     }
 
     @Test
-    void selectorFailsForACachedUpdate_warnsOnce_andDeadLetterHasBothValues() {
-        count(builder.table("in"));
+    void selectorFailsBeforeAnAggregationWithoutNotes_warnsOnce_andDeadLetterHasBothValues() {
+        builder.<String, String>table("in")
+                .groupBy((key, value) -> KeyValue.pair("all", checked(value)))
+                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("derived")
+                        .withLoggingDisabled());
         try (var app = new SkippingApp(builder, "record")) {
             assertThat(warningsOf(app))
                     .singleElement()
@@ -77,11 +83,19 @@ final class SkippedUpdatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"join", "mapper", "other branch", "no cache", "suppression"})
-    void noReplayCanRepeatTheUpdate_warningNamesTheStoreOnce(String kind) {
+    @CsvSource({
+        "join, until the row changes again",
+        "no cache, until the row changes again",
+        "suppression, until the row changes again",
+        "join with itself, no replay can repeat",
+        "mapper, no replay can repeat",
+        "other branch, no replay can repeat"
+    })
+    void updateIsSkipped_warningNamesTheStoreOnce(String kind, String remedy) {
         KTable<String, String> rows = builder.table("in", Materialized.as("rows"));
         switch (kind) {
             case "join" -> count(rows.leftJoin(builder.table("other"), (left, right) -> left));
+            case "join with itself" -> count(rows.leftJoin(rows.filter((key, value) -> true), (left, right) -> left));
             case "mapper" -> rows.mapValues(SkippedUpdatesTest::checked, Materialized.as("derived"));
             case "other branch" -> {
                 rows.mapValues(value -> value, Materialized.as("derived"));
@@ -94,7 +108,7 @@ final class SkippedUpdatesTest {
         try (var app = kind.equals("no cache")
                 ? new SkippingApp(builder, "step", Map.of("statestore.cache.max.bytes", 0))
                 : new SkippingApp(builder, "record")) {
-            assertThat(warningsOf(app)).singleElement().asString().contains("stores [derived]");
+            assertThat(warningsOf(app)).singleElement().asString().contains("stores [derived]", remedy);
         }
     }
 

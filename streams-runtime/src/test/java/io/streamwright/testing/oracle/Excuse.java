@@ -35,9 +35,6 @@ enum Excuse {
     UNORDERED_ROW("^the tables on topic (\\S+) may lack"),
     /** Counts only if dead letters were waiting at the savepoint. */
     STRANDED_DEAD_LETTERS("cannot replay dead letters of .* the results of (\\[.*?])"),
-    UPDATE_BEFORE_A_RESET("stores (\\[.*?]) get updates from before a reset"),
-    /** Counts only after a skip. Otherwise it is a symptom of an error in the engine. */
-    EMPTY_GROUP("store (\\S+) subtracts a row from a group that has none"),
     /** Counts only for windows, and for a record that has a dead letter. No other record of the workload is late. */
     LATE_REPLAY("record dropped: window \\S+ is closed: .*; topic=(\\S+)"),
     /** Counts only for sessions, whose results depend on the order: a record does not reopen a closed one that is joined. */

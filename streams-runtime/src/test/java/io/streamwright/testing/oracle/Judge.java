@@ -90,8 +90,7 @@ final class Judge {
             case DELETED_ORPHAN ->
                 kind.subjectsOf(message).stream()
                         .allMatch(store -> deletedTopics.contains(app.id() + "-" + store + "-changelog"));
-            case EMPTY_GROUP -> bugs.haveStruck();
-            case UPDATE_BEFORE_A_RESET -> tally.hasTaken(Action.RESET);
+
             default -> true;
         };
     }
