@@ -38,6 +38,11 @@ public abstract class ValueStep<K extends @Nullable Object, V extends @Nullable 
         children = record -> given.forward(FixedKeyRecord.of(record));
     }
 
+    /** Returns whether it is known to forward one record for each that it gets. */
+    public boolean forwardsEachRecord() {
+        return false;
+    }
+
     protected final ProcessingContext context() {
         return Objects.requireNonNull(context, "the processor is not initialized");
     }

@@ -30,6 +30,9 @@ public final class DeadLetter {
         WAITING(""),
         /** Its input record has been replayed, for this dead letter or another. */
         REPLAYED("the record has been replayed"),
+        /** Its input record has been replayed, but an operator has dropped it, as when its window had closed. */
+        LATE("the record has been replayed, and was dropped as late"),
+
         /** Its task failed without skipping the record, so the application reads that again by itself. */
         NOT_SKIPPED("the task failed, and reads the record again by itself"),
         /** It names no input record, or has none of its content. */
@@ -42,7 +45,7 @@ public final class DeadLetter {
         VOID("a restore or reset has gone back to before the failure"),
         /** The record did not fit into the dead letter, and its own topic no longer has it. */
         UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it"),
-        /** The record is a row of a table, and its key has a later record or edit. Only operators that read it as a stream get it, and none if its key was erased. */
+        /** The record is a row of a table or a compacted topic, and its key has a later record or edit. Only operators that read it as a stream of events get it, and none if its key was erased. */
         SUPERSEDED("its table has a newer row or a deletion"),
         /** The record is a row of a table, and its topic does not show whether there is a newer one. Or an edit may have outdated the record. */
         UNORDERED(

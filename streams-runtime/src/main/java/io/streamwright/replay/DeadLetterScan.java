@@ -233,6 +233,7 @@ final class DeadLetterScan {
     private void decide(List<Identity> identities, ReplayState state) {
         Status status = switch (state) {
             case QUEUED, APPLIED -> Status.REPLAYED;
+            case LATE -> Status.LATE;
             case WITHDRAWN -> Status.WAITING;
             case SUPERSEDED -> Status.SUPERSEDED;
             case UNORDERED -> acceptsUnordered ? Status.WAITING : Status.UNORDERED;

@@ -78,7 +78,7 @@ final class LaterChanges {
     /** Returns the warnings about stores that may be wrong after a replay has taken a dead letter, or left it out. */
     List<String> warningsAbout(DeadLetter deadLetter) {
         return switch (deadLetter.status()) {
-            case REPLAYED, NOT_SKIPPED, OTHER_APPLICATION, VOID -> List.of();
+            case REPLAYED, LATE, NOT_SKIPPED, OTHER_APPLICATION, VOID -> List.of();
             case WAITING ->
                 Stream.concat(outdated(deadLetter, DeadLetterHeaders.OUTDATED), ofReplay(deadLetter).stream())
                         .toList();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.streamwright.change.command.ApplicationLog;
+import io.streamwright.change.replay.CopyPaths;
 import io.streamwright.change.replay.DigestTable;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the replayed records whose keys have had newer ones. Where no store lies between the input and an output, nothing else would tell
- * that the output ends with an older value.
+ * that the output ends with an older value. That cannot happen with a compacted input; see {@link CopyPaths}.
  *
  * <p>Confined to one thread.
  */
@@ -67,6 +68,9 @@ final class NewerRecords {
 
     /** Searches the input that the application has read, and returns a warning for each partition in which a key may go back. */
     List<String> warnings() {
+        firstOffsets
+                .keySet()
+                .removeIf(source -> CopyPaths.isCompacted(application.log().topics(), source.topic()));
         Map<TopicPartition, OffsetAndMetadata> read = firstOffsets.isEmpty() ? Map.of() : application.offsets();
         List<String> warnings = new ArrayList<>();
         firstOffsets.forEach(
@@ -75,8 +79,8 @@ final class NewerRecords {
                         .ifPresent(
                                 finding -> warnings.add(
                                         finding
-                                                + ". A consumer that keeps the last value of each key, as of a compacted output, then"
-                                                + " ends with the older one. For such a consumer, write the newest record of these keys to the input again")));
+                                                + ". An output that is not compacted, or follows a filter or a new key, then ends with the older one."
+                                                + " If its consumers keep the last value of each key, write the newest record of these keys to the input again")));
         return warnings;
     }
 

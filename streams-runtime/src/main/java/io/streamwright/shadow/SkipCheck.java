@@ -307,7 +307,7 @@ final class SkipCheck {
             }
             Optional<Set<Failure>> kind = switch (letter.status()) {
                 case WAITING, UNORDERED, UNAVAILABLE -> Optional.of(waiting);
-                case REPLAYED -> Optional.of(replayed);
+                case REPLAYED, LATE -> Optional.of(replayed);
                 case SUPERSEDED, NOT_SKIPPED, NO_SOURCE, DERIVED, OTHER_APPLICATION, VOID -> Optional.empty();
             };
             kind.ifPresent(failures -> {
@@ -325,7 +325,8 @@ final class SkipCheck {
         }
 
         Set<HashCode> taken() {
-            return Maps.filterValues(replays, ReplayState.APPLIED::equals).keySet();
+            return Maps.filterValues(replays, Set.of(ReplayState.APPLIED, ReplayState.LATE)::contains)
+                    .keySet();
         }
     }
 }

@@ -7,27 +7,35 @@ import com.google.common.collect.Lists;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Async;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The manual's whole recipe: skip, fix the code, replay. */
 @Tag("slow")
 final class ReplayAfterFixTest {
     private static final String[] RECIPE = {
-        "errors.skip.scope",
-        "record",
         "errors.dead.letter.queue.topic.name",
         "dead",
         "processing.exception.handler",
@@ -102,6 +110,84 @@ final class ReplayAfterFixTest {
         assertThat(run(topology)).isEmpty();
         assertThat(fixAndReplay()).isOne();
         assertThat(run(topology)).containsExactly("ann=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rows, out, mapper, ann=new bob=old",
+        "rows, out, filter, ann=new bob=old",
+        "rows, out, repartition, ann=new bob=old",
+        "rows, out, lookup, ann=new bob=old",
+        "rows, out, call, ann=new bob=old",
+        "in, copy, mapper, ann=new bob=old",
+        "in, copy, filter, ann=new ann=old bob=old",
+        "in, out, mapper, ann=new ann=old bob=old"
+    })
+    void keyHasALaterRecord_replayLeavesOnlyCompactedCopiesAlone(
+            String input, String output, String step, String expected) throws InterruptedException {
+        List.of("rows", "copy")
+                .forEach(topic ->
+                        harness.log().topics().create(new TopicSpec(topic, 1, Map.of("cleanup.policy", "compact"))));
+        KStream<String, String> checked = (input.equals("in") ? in : builder.<String, String>stream(input))
+                .peek((key, value) -> checkState(isFixed || !value.equals("old")));
+        KStream<String, String> copied = switch (step) {
+            case "filter" -> checked.filter((key, value) -> true);
+            case "repartition" -> checked.repartition();
+            case "lookup" -> checked.leftJoin(in.toTable(), (value, other) -> value);
+            case "call" ->
+                checked.mapValuesAsync(
+                        (key, value, call) -> CompletableFuture.completedFuture(value),
+                        Async.with(Serdes.String(), Serdes.String()));
+            default -> checked.mapValues(value -> value);
+        };
+        copied.to(output);
+        harness.write(input, "ann", "old", "bob", "old", "ann", "new");
+        Topology topology = builder.build();
+        run(topology);
+
+        fixAndReplay();
+        run(topology);
+
+        assertThat(harness.read(output))
+                .map(record -> record.replaceAll("@.*", ""))
+                .containsExactly(expected.split(" "));
+        assertThat(statuses())
+                .containsExactly(expected.contains("ann=old") ? Status.REPLAYED : Status.SUPERSEDED, Status.REPLAYED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void windowOfARecordHasClosed_itsReplayIsShownAsLate(int repartitions) throws InterruptedException {
+        KStream<String, String> moved = in.peek((key, value) -> checkState(isFixed || !value.equals("bad")));
+        for (int count = 0; count < repartitions; count++) {
+            moved = moved.repartition();
+        }
+        moved.groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1)))
+                .reduce(String::concat)
+                .toStream((window, value) -> window.key())
+                .to("out");
+        harness.write(
+                "in",
+                List.of(
+                        new ProducerRecord<>("in", 0, 0L, "ann", "bad"),
+                        new ProducerRecord<>("in", 0, 5_000L, "bob", "good"),
+                        new ProducerRecord<>("in", 0, 5_001L, "cat", "bad")));
+        Topology topology = builder.build();
+        run(topology);
+
+        assertThat(fixAndReplay()).isEqualTo(2);
+
+        assertThat(run(topology)).containsExactly("bob=good", "cat=bad");
+        assertThat(statuses()).containsExactly(Status.LATE, Status.REPLAYED);
+        assertThat(harness.readBytes("out")).allMatch(record -> record.headers().toArray().length == 0);
+        assertThat(fixAndReplay()).isZero();
+    }
+
+    private List<Status> statuses() {
+        List<Status> all = new ArrayList<>();
+        DeadLetterQueue.of(harness.settings(RECIPE)).forEach(deadLetter -> all.add(deadLetter.status()));
+        return all;
     }
 
     private List<String> run(Topology topology) throws InterruptedException {

@@ -53,6 +53,7 @@ public final class ReplayFeed {
     private final Supplier<RowPaths> paths;
     private final Supplier<UpdatePaths> updates;
     private final Supplier<List<Grouping>> groupings;
+    private final Supplier<CopyPaths> copies;
     private final Supplier<EditMarks> edits;
     private final Map<Runnable, Set<TopicPartition>> subscribers = new ConcurrentHashMap<>();
 
@@ -83,6 +84,7 @@ public final class ReplayFeed {
         this.updates = Suppliers.memoize(() -> new UpdatePaths(topology));
         this.edits = Suppliers.memoize(() -> fills.recorded().edits());
         this.groupings = Suppliers.memoize(() -> Grouping.allOf(topology));
+        this.copies = Suppliers.memoize(() -> new CopyPaths(topology));
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
@@ -94,6 +96,10 @@ public final class ReplayFeed {
 
     List<Grouping> groupings() {
         return groupings.get();
+    }
+
+    CopyPaths copies() {
+        return copies.get();
     }
 
     EditMarks edits() {

@@ -7,7 +7,9 @@ public enum ReplayState {
     /** A reset came before its task took it. It can be queued again. */
     WITHDRAWN,
     APPLIED,
-    /** It was kept from the tables, because its key has a later record. */
+    /** It was processed, but an operator has dropped it as late. A task behind a repartition topic writes this over {@link #APPLIED}. */
+    LATE,
+    /** It was kept from the tables and the outputs that keep last records, because its key has a later record. */
     SUPERSEDED,
     /** It was left out, because a table may have a newer row. It can be queued again. */
     UNORDERED

@@ -3,15 +3,19 @@ package io.streamwright.change.replay;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.change.fill.SentRows;
+import io.streamwright.change.replay.CopyPaths.Exit;
 import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.StateStore;
@@ -32,7 +36,9 @@ import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +46,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -56,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A batch is loaded when all of the task's earlier entries are decided, so none of its records has been taken.
  *
- * <p><b>Invariant: a record reaches a table only if the task has processed no later one of its key, and no edit has replaced its row since.</b> The task watches
+ * <p><b>Invariant: a record reaches a table or {@linkplain CopyPaths its copy} only if the task has processed no later one of its key, and no edit has replaced its row since.</b> The task watches
  * its input for the batch's keys from before {@link LaterRecords} searches the topic, so no record escapes both.
  *
  * <p>Confined to the task's thread.
@@ -70,6 +77,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private final TaskAccess task;
     private final TaskSkips skips;
     private final LackedUpdates lacked;
+    private final LateReplays late;
     private final Map<TopicPartition, String> sources;
     private final Map<TopicPartition, InputQueue> queues;
     private final TaskContext context;
@@ -89,15 +97,21 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private boolean isAborted;
 
     private @Nullable CompletableFuture<ReplayFeed.Batch> loading;
-    private CompletableFuture<Map<HashCode, ReplayState>> objections = CompletableFuture.completedFuture(Map.of());
+    private CompletableFuture<Findings> findings = CompletableFuture.completedFuture(Findings.NONE);
     private OptionalLong awaitedOffset = OptionalLong.empty();
     private long notBeforeMs = Long.MIN_VALUE;
 
     private record RowKey(TopicPartition input, @Nullable Bytes key) {}
 
-    private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips, LackedUpdates lacked) {
+    /** What the log says about a batch: the records that may be outdated, and the compacted ones among their inputs and outputs. */
+    private record Findings(Map<HashCode, ReplayState> objections, Set<String> compacted) {
+        static final Findings NONE = new Findings(Map.of(), Set.of());
+    }
+
+    private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips, LackedUpdates lacked, LateReplays late) {
         this.skips = skips;
         this.lacked = lacked;
+        this.late = late;
         this.feed = feed;
         this.task = task;
         this.sources = task.definition().inputs();
@@ -114,7 +128,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         LackedUpdates lacked = LackedUpdates.connect(feed, task, fill);
         var skips = new TaskSkips(feed, task, marks, lacked);
         task.nodes().assessSkipsWith(skips);
-        Runnable start = () -> new TaskReplays(feed, task, skips, lacked).start();
+        var late = new LateReplays(feed, task);
+        late.connect();
+        Runnable start = () -> new TaskReplays(feed, task, skips, lacked, late).start();
         task.context()
                 .rollback()
                 .register(feed.subscribe(task.definition().inputs().keySet(), () -> task.post(start)));
@@ -166,10 +182,10 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             if (loading != null && loading.isDone()) {
                 begin(loading.join());
             }
-            if (outcomes.size() == batch.size() || !objections.isDone()) {
+            if (outcomes.size() == batch.size() || !findings.isDone()) {
                 return false;
             }
-            objections.join();
+            findings.join();
             return true;
         } catch (CompletionException failure) {
             LOG.warn(
@@ -186,13 +202,46 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         loading = null;
         awaitedOffset = loaded.awaitedOffset();
         batch = loaded.replays();
-        List<Replay> rows = batch.stream()
-                .filter(replay -> replay.record().key() != null && isRow(replay))
-                .toList();
-        rows.forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
-        objections = rows.isEmpty()
-                ? CompletableFuture.completedFuture(Map.of())
-                : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log, feed.topic.applicationId()));
+        List<Replay> keyed =
+                batch.stream().filter(replay -> replay.record().key() != null).toList();
+        List<Replay> rows = keyed.stream().filter(this::isRow).toList();
+        Map<Replay, List<Exit>> copies = Maps.filterValues(Maps.toMap(keyed, this::exitsOf), exits -> !exits.isEmpty());
+        Iterables.concat(rows, copies.keySet())
+                .forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
+        findings = rows.isEmpty() && copies.isEmpty()
+                ? CompletableFuture.completedFuture(Findings.NONE)
+                : feed.lookUp(log -> search(rows, copies, log));
+    }
+
+    /** Runs in the background. */
+    private Findings search(List<Replay> rows, Map<Replay, List<Exit>> copies, EngineLog log) {
+        Set<String> topics = new HashSet<>();
+        copies.forEach((replay, exits) -> {
+            topics.add(replay.source().topic());
+            exits.forEach(exit -> topics.addAll(exit.outputs()));
+        });
+        topics.removeIf(topic -> !CopyPaths.isCompacted(log.topics(), topic));
+        Set<Replay> searched = new LinkedHashSet<>(rows);
+        copies.forEach((replay, exits) -> {
+            if (!gatesOf(replay, exits, topics).isEmpty()) {
+                searched.add(replay);
+            }
+        });
+        return new Findings(LaterRecords.objectionsTo(searched, log, feed.topic.applicationId()), topics);
+    }
+
+    private List<Exit> exitsOf(Replay replay) {
+        return replay.holder().isEmpty() && replay.record().key() != null
+                ? feed.copies().from(startOf(replay))
+                : List.of();
+    }
+
+    /** Returns the exits that must not get a record if its key has a later one. */
+    private static Set<String> gatesOf(Replay replay, List<Exit> exits, Set<String> compacted) {
+        return exits.stream()
+                .filter(exit -> exit.keepsLastRecords(replay.source().topic(), compacted))
+                .map(Exit::node)
+                .collect(Collectors.toSet());
     }
 
     private boolean isRow(Replay replay) {
@@ -210,19 +259,14 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     @Override
     public Unit runNext() {
         Replay replay = batch.get(outcomes.size());
-        RowPaths.Path path = pathOf(replay);
-        ReplayState outcome = isRow(replay) ? outcomeOfRow(replay, path) : ReplayState.APPLIED;
-        InputQueue input = requireNonNull(queues.get(replay.input()));
-        Unit unit = Unit.LEFT_OUT;
-        if (replay.isUpdate()) {
-            Header row = new RecordHeaders(replay.record().headers()).lastHeader(DeadLetterHeaders.NOTED);
-            unit = row == null ? repeatUpdate(replay) : sendNotedRow(replay, row.value());
-        } else if (outcome == ReplayState.APPLIED) {
-            unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
-        } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
-            unit = applyOutsideTables(replay, input.node(), path);
-            skips.reportSuperseded(startOf(replay));
-        }
+        Set<String> copies = gatesOf(replay, exitsOf(replay), findings.join().compacted);
+        ReplayState decision = isRow(replay)
+                ? outcomeOfRow(replay, pathOf(replay))
+                : copies.isEmpty() ? ReplayState.APPLIED : outcomeAmongRecords(replay, pathOf(replay));
+        var done = new AtomicReference<Unit>();
+        boolean isLate = late.isLate(replay.id(), () -> done.set(run(replay, decision, copies)));
+        Unit unit = requireNonNull(done.get());
+        ReplayState outcome = isLate && decision == ReplayState.APPLIED ? ReplayState.LATE : decision;
         if (unit != Unit.LEFT_OUT) {
             skips.reportReplayed(startOf(replay), replay);
         }
@@ -233,6 +277,30 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         }
         outcomes.add(outcome);
         return unit;
+    }
+
+    private Unit run(Replay replay, ReplayState decision, Set<String> copies) {
+        if (replay.isUpdate()) {
+            Header row = new RecordHeaders(replay.record().headers()).lastHeader(DeadLetterHeaders.NOTED);
+            return row == null ? repeatUpdate(replay) : sendNotedRow(replay, row.value());
+        }
+        InputQueue input = requireNonNull(queues.get(replay.input()));
+        if (decision == ReplayState.APPLIED) {
+            return apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
+        }
+        RowPaths.Path path = pathOf(replay);
+        if (decision != ReplayState.SUPERSEDED || !path.hasOtherUses()) {
+            return Unit.LEFT_OUT;
+        }
+        skips.reportSuperseded(startOf(replay));
+        // An edit supersedes only the row of a table.
+        return copies.isEmpty() || outcomeAmongRecords(replay, path) != ReplayState.SUPERSEDED
+                ? applyOutside(path.gates(), path.userCode(), replay, input.node())
+                : applyOutside(
+                        Sets.union(path.gates(), copies),
+                        Sets.union(path.userCode(), feed.copies().userCodeBehind(startOf(replay))),
+                        replay,
+                        input.node());
     }
 
     /** Returns the aggregations that are newer than an update of their table. They began with rows that included it. */
@@ -361,18 +429,18 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         }
         return isOvertaken.getOrDefault(keyOf(replay.input(), replay.record()), false)
                 ? ReplayState.SUPERSEDED
-                : objections.join().getOrDefault(replay.id(), ReplayState.APPLIED);
+                : findings.join().objections.getOrDefault(replay.id(), ReplayState.APPLIED);
     }
 
     /**
      * A processor may hold the record until the commit. So it emits other records first, and this one while the gates are shut. The
      * updates of an aggregation are current, and pass.
      */
-    private Unit applyOutsideTables(Replay replay, InputSource source, RowPaths.Path path) {
-        nodes.emitHeldBy(path.userCode());
-        return nodes.withGates(path.gates(), feed.paths().streamsOfTables(), () -> {
+    private Unit applyOutside(Set<String> gates, Set<String> userCode, Replay replay, InputSource source) {
+        nodes.emitHeldBy(userCode);
+        return nodes.withGates(gates, feed.paths().streamsOfTables(), () -> {
             Unit unit = apply(replay, source, Set.of());
-            nodes.emitHeldBy(path.userCode());
+            nodes.emitHeldBy(userCode);
             return unit;
         });
     }
@@ -429,7 +497,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
                 LOG.info(format, context.environment().taskId(), counts);
             } else {
                 LOG.warn(
-                        format + "; \"dead-letters list\" shows those that were left out",
+                        format + "; \"dead-letters list\" shows those that were left out or late",
                         context.environment().taskId(),
                         counts);
             }
@@ -454,7 +522,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     private void dropBatch() {
-        objections.cancel(false);
+        findings.cancel(false);
         batch = List.of();
         outcomes.clear();
         isOvertaken.clear();

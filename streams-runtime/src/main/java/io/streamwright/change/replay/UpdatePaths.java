@@ -1,5 +1,7 @@
 package io.streamwright.change.replay;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Sets;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -75,6 +77,13 @@ final class UpdatePaths {
                     .sorted()
                     .toList();
         });
+    }
+
+    /** Returns whether a node's records reach a store that goes by event time. */
+    boolean reachesTimedStore(String node) {
+        return storesBehind(node).stream()
+                .anyMatch(store ->
+                        requireNonNull(topology.stores().get(store)).role().isTimed());
     }
 
     private Set<String> reachedFrom(String node) {

@@ -39,6 +39,7 @@ public final class Drops implements TransactionalState {
 
     private Predicate<String> hasUnreadRows = _ -> false;
     private long total;
+    private long late;
     private @Nullable LogRecord lastWritten;
 
     Drops(@Nullable String lateTopic, LongSupplier clockMs) {
@@ -60,6 +61,7 @@ public final class Drops implements TransactionalState {
         Count count = counts.computeIfAbsent(node, _ -> new EnumMap<>(DropReason.class))
                 .computeIfAbsent(reason, _ -> new Count(node, reason));
         count.records++;
+        late += reason == DropReason.LATE ? 1 : 0;
         if (!reason.isIntended()) {
             total++;
         } else if (reason != DropReason.UNMATCHED) {
@@ -115,6 +117,11 @@ public final class Drops implements TransactionalState {
     @Override
     public void rewound() {
         lastWritten = null;
+    }
+
+    /** Returns how many records were dropped as late. */
+    public long late() {
+        return late;
     }
 
     long total() {

@@ -37,6 +37,11 @@ public final class RecordSteps {
                 action.apply(record.key(), record.value());
                 children.accept(record.withValue(record.value()));
             }
+
+            @Override
+            public boolean forwardsEachRecord() {
+                return true;
+            }
         };
     }
 
@@ -72,6 +77,11 @@ public final class RecordSteps {
             public void process(Record<K, V> record) {
                 VOut value = mapper.apply(record.key(), record.value());
                 children.accept(record.withValue(value));
+            }
+
+            @Override
+            public boolean forwardsEachRecord() {
+                return true;
             }
         };
     }

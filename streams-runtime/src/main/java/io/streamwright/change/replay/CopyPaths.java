@@ -1,0 +1,127 @@
+package io.streamwright.change.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import io.streamwright.log.LogTopics;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.TopicRef;
+import io.streamwright.topology.TopologyNode;
+import io.streamwright.topology.ValueStep;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * Finds where the records of an input leave their task for outputs without passing any state.
+ *
+ * <p><b>Rule: a replay does not undo a later record of its key in such an output, if only a key's last record counts.</b> That is so if the
+ * input is compacted. It is also so if the output is, and each record reaches it with its key. After a filter or a new key, the later record may
+ * have replaced nothing there.
+ *
+ * <p>Thread-safe.
+ */
+public final class CopyPaths {
+    private final Blueprint topology;
+    private final Flow flow;
+    private final Map<String, TopologyNode> nodes;
+    private final Map<String, List<Exit>> exits = new ConcurrentHashMap<>();
+
+    /**
+     * A sink, or an operator that forwards later. Behind it a record cannot be told from others.
+     *
+     * @param outputs the topics to which it writes each record with its key; empty if it may get other records, or write other topics
+     */
+    record Exit(String node, List<String> outputs) {
+        boolean keepsLastRecords(String input, Set<String> compacted) {
+            return compacted.contains(input) || (!outputs.isEmpty() && compacted.containsAll(outputs));
+        }
+    }
+
+    CopyPaths(Blueprint topology) {
+        this.topology = topology;
+        this.flow = new Flow(topology);
+        this.nodes = Maps.uniqueIndex(
+                topology.subTopologies().stream()
+                        .flatMap(part -> part.nodes().stream())
+                        .toList(),
+                TopologyNode::name);
+    }
+
+    /** Returns whether a topic is known to be compacted. Blocks. */
+    public static boolean isCompacted(LogTopics topics, String topic) {
+        return topics.describe(topic)
+                .map(spec -> spec.config().getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, ""))
+                .filter(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT))
+                .isPresent();
+    }
+
+    /** Returns the exits of a source. One of a repartition topic has none, since that topic soon loses the later records. */
+    List<Exit> from(String source) {
+        return exits.computeIfAbsent(source, this::findExits);
+    }
+
+    private List<Exit> findExits(String source) {
+        if (((SourceNode) node(source)).topics().stream().anyMatch(TopicRef::internal)) {
+            return List.of();
+        }
+        Set<String> direct = flow.from(source, this::forwardsEachRecord);
+        return flow.from(source, name -> keepsNothing(name) && !isExit(name)).stream()
+                .filter(name -> isExit(name) && flow.from(name).stream().allMatch(this::keepsNothing))
+                .map(name -> new Exit(
+                        name,
+                        direct.contains(name) && node(name) instanceof SinkNode
+                                ? topology.outputsOf(Set.of(name))
+                                : List.of()))
+                .toList();
+    }
+
+    /** Returns the user's processors before the exits of a source, which may hold a record until the commit. */
+    Set<String> userCodeBehind(String source) {
+        return flow.from(source, name -> keepsNothing(name) && !isExit(name)).stream()
+                .filter(name -> keepsNothing(name)
+                        && node(name) instanceof ProcessorNode processor
+                        && !processor.work().isBuiltIn())
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isExit(String name) {
+        return node(name) instanceof SinkNode || forwardsLater(name);
+    }
+
+    private boolean forwardsLater(String name) {
+        return node(name) instanceof ProcessorNode processor
+                && processor.work().delay().isPresent();
+    }
+
+    /** A join with a table has only that table's stores. */
+    private boolean keepsNothing(String name) {
+        return topology.tables().ofNode(name) == null
+                && (!(node(name) instanceof ProcessorNode processor)
+                        || forwardsLater(name)
+                        || processor.stores().isEmpty()
+                        || (processor.work().isBuiltIn()
+                                && processor.stores().stream()
+                                        .allMatch(store ->
+                                                topology.tables().ofStore(store).isPresent())));
+    }
+
+    private boolean forwardsEachRecord(String name) {
+        return node(name) instanceof ProcessorNode processor
+                && processor.work() instanceof ProcessorNode.FixedKey work
+                && work.isBuiltIn()
+                && work.supplier().get() instanceof ValueStep<?, ?, ?> step
+                && step.forwardsEachRecord();
+    }
+
+    private TopologyNode node(String name) {
+        return requireNonNull(nodes.get(name));
+    }
+}
