@@ -340,16 +340,12 @@ public class StreamsConfig extends AbstractConfig {
      *   <li>A source pattern matches no topic: the application runs. If an internal topic takes its partition count from that source, the
      *       instance waits in {@code REBALANCING}.
      *   <li>No broker responds at the start within {@code task.timeout.ms}: the start waits until {@code close()}.
-     *   <li>Input was deleted beyond the committed offset, and no reset policy is set: the task continues at the earliest offset.
      *   <li>A global store's topic gets more partitions: they are read after a restart.
-     *   <li>A deployment changes a store incompatibly or abandons waiting records, or an aggregation merges topics with different partition
-     *       counts: the application starts, unless a store could not even be restored or rebuilt. Results may be wrong.
+     *   <li>An aggregation merges topics with different partition counts: the application starts, since they may share no key.
      *   <li>A setting is null, or outside a range that Kafka Streams does not check: the default applies. An unsuitable class fails when it is
      *       used.
      *   <li>{@code transaction.timeout.ms} does not exceed the commit interval: tasks commit after half the timeout. With an explicit
      *       {@code exactly_once_v2}, a shorter timeout is always an error.
-     *   <li>A {@code transformValues} without a store gives another old value than it had forwarded: that value is forwarded, and aggregates
-     *       may be wrong.
      *   <li>A serializer fails in a sink behind a processor: the processing handler is asked after the production handler.
      *   <li>A processor forwards through the context of another: the record goes to its own children.
      *   <li>{@code state.dir} is unusable, and all stores are in memory: the instance runs as a dynamic member of its group.
@@ -369,8 +365,9 @@ public class StreamsConfig extends AbstractConfig {
      *
      * <ul>
      *   <li>Committed offsets have expired or were deleted, although the application has run.
-     *   <li>Unread records of an internal topic were deleted, and there is no reset policy.
-     *   <li>A deployment would abandon the work of calls, timers, sinks or combining, or changes a store between rows, windows and sessions.
+     *   <li>Unread input was deleted, and there is no reset policy.
+     *   <li>A deployment changes a store incompatibly or abandons waiting records, unless {@link #DEPLOYMENT_ACCEPTED_CHANGES_CONFIG} lists that.
+     *   <li>A {@code transformValues} without a store gives another old value than it had forwarded.
      *   <li>A store contradicts its changelog, a custom store cannot be restored, or a handler would skip a {@code ProcessorStateException}.
      *   <li>Another thread uses a store of a processor's context, forwards or schedules. A processor or transformer calls {@code register}.
      *   <li>A caught exception of {@code forward} has passed a stateful DSL operator, comes from a handler, or has dead letters.

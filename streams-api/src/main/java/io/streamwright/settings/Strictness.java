@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a check that Kafka Streams lacks is an error or a warning.
  *
- * <p>Under Kafka's names, a program that Kafka Streams runs must run. So each such check reports to {@link #reject},
- * and the code after it continues as Kafka Streams would. Checks that protect exactly-once, or a feature that Kafka
- * Streams does not have, simply throw.
+ * <p><b>Rule: lenience is for arguments and missing topics.</b> Under Kafka's names, a program that Kafka Streams runs correctly must
+ * run. So each such check reports to {@link #reject}, and the code after it continues as Kafka Streams would. Checks that prove a harm to
+ * state, or protect exactly-once or a feature that Kafka Streams does not have, simply throw.
  */
 public enum Strictness {
     /** A failed check throws. */

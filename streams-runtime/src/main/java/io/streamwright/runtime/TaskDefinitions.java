@@ -19,7 +19,6 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.SkipTopics;
-import io.streamwright.settings.Strictness;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
@@ -36,7 +35,6 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SerdeFactory;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
-import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -223,7 +221,7 @@ final class TaskDefinitions {
         return resets;
     }
 
-    /** Returns null if deleted input stops the task. Records of internal topics are results that must not get lost. */
+    /** Returns null if deleted input stops the task. */
     private @Nullable AutoOffsetReset offsetReset(SourceNode source) {
         AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();
         if (given != null
@@ -231,8 +229,6 @@ final class TaskDefinitions {
                 && !services.board().orders().isLive()) {
             return AutoOffsetReset.earliest(); // any other start could lie beyond the original
         }
-        boolean needsPolicy = settings.strictness() == Strictness.STRICT
-                || source.topics().stream().anyMatch(TopicRef::internal);
-        return given != null || needsPolicy ? given : AutoOffsetReset.earliest();
+        return given;
     }
 }

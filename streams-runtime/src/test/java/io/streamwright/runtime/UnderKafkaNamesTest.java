@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.InvalidStateStoreException;
@@ -32,6 +33,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.settings.Strictness;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlyWindowStore;
@@ -54,13 +56,17 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -211,20 +217,19 @@ final class UnderKafkaNamesTest {
     }
 
     @Test
-    void inputDeletedBeyondTheCommittedOffset_continuesAndCountsUnlessStrict(@TempDir Path directory)
+    void inputDeletedBeyondTheCommittedOffset_stopsUntilAResetPolicyIsSet(@TempDir Path directory)
             throws InterruptedException {
         builder.stream("in").to("out");
         try (var harness = withInput(directory)) {
             harness.runToEnd(builder.build());
             harness.write("in", "b", "2", "c", "3", "d", "4");
             harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("in", 0), 4L));
-            try (StreamsApp strict =
-                    harness.app(builder.build(), harness.settings(StreamsConfig.STRICT_CONFIG, "true"))) {
-                strict.start();
-                assertThat(AppHarness.awaitFailure(strict)).hasMessageContaining("the records between are lost");
+            try (StreamsApp stopped = harness.app(builder.build(), harness.settings())) {
+                stopped.start();
+                assertThat(AppHarness.awaitFailure(stopped)).hasMessageContaining("the records between are lost");
             }
 
-            try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            try (StreamsApp app = harness.app(builder.build(), harness.settings("auto.offset.reset", "earliest"))) {
                 app.start();
 
                 await().atMost(LONG).until(() -> harness.read("out"), List.of("a=1@0", "d=4@2")::equals);
@@ -488,17 +493,73 @@ final class UnderKafkaNamesTest {
     }
 
     @Test
-    void renamedTable_startsUnlessStrict(@TempDir Path directory) throws InterruptedException {
+    void renamedTable_isRefusedUnlessAccepted(@TempDir Path directory) throws InterruptedException {
         builder.table("in", Materialized.as("rows"));
         var next = new StreamsBuilder();
         next.table("in", Materialized.as("renamed"));
         try (var harness = withInput(directory)) {
             harness.runToEnd(builder.build());
 
-            assertThatThrownBy(() -> harness.runToEnd(next.build(), StreamsConfig.STRICT_CONFIG, "true"))
+            assertThatThrownBy(() -> harness.runToEnd(next.build()))
                     .hasCauseInstanceOf(IncompatibleDeploymentException.class);
-            harness.runToEnd(next.build());
+            harness.runToEnd(next.build(), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "state:renamed");
         }
+    }
+
+    @Test
+    void peekIsInsertedBeforeAnUnnamedSum_isRefusedUntilTheStoreHasItsOldName(@TempDir Path directory)
+            throws InterruptedException {
+        String oldName = "KSTREAM-AGGREGATE-STATE-STORE-0000000001";
+        try (var harness = withInput(directory)) {
+            harness.write("in", "a", "29");
+            harness.runToEnd(sum(in -> in, null, Serdes.Long(), Long::valueOf));
+            harness.runToEnd(sum(in -> in, null, Serdes.Long(), Long::valueOf));
+            harness.write("in", "a", "1");
+            UnaryOperator<KStream<String, String>> peek = in -> in.peek((_, _) -> {});
+
+            assertThatThrownBy(() -> harness.runToEnd(sum(peek, null, Serdes.Long(), Long::valueOf)))
+                    .cause()
+                    .isInstanceOf(IncompatibleDeploymentException.class)
+                    .hasMessageContaining(oldName);
+            harness.runToEnd(sum(peek, oldName, Serdes.Long(), Long::valueOf));
+
+            assertThat(harness.read("out").getLast()).startsWith("a=31@");
+        }
+    }
+
+    @Test
+    void serdeOfASumChanges_isRefusedButAPeekIsNot(@TempDir Path directory) throws InterruptedException {
+        try (var harness = withInput(directory)) {
+            harness.write("in", "a", "29");
+            harness.runToEnd(sum(in -> in, "sums", Serdes.Long(), Long::valueOf));
+            harness.write("in", "a", "1");
+
+            assertThatThrownBy(() -> harness.runToEnd(sum(in -> in, "sums", Serdes.Double(), total -> (double) total)))
+                    .cause()
+                    .isInstanceOf(IncompatibleDeploymentException.class)
+                    .hasMessageContaining("[values:sums]");
+            harness.runToEnd(sum(in -> in.peek((_, _) -> {}), "sums", Serdes.Long(), Long::valueOf));
+
+            assertThat(harness.read("out").getLast()).startsWith("a=31@");
+        }
+    }
+
+    /** The store has a generated name if {@code store} is null. */
+    private static <N extends Number> Topology sum(
+            UnaryOperator<KStream<String, String>> before, String store, Serde<N> serde, LongFunction<N> asStored) {
+        var builder = new StreamsBuilder();
+        Materialized<String, N, KeyValueStore<Bytes, byte[]>> sums =
+                store == null ? Materialized.with(null, null) : Materialized.as(store);
+        before.apply(builder.stream("in"))
+                .groupByKey()
+                .aggregate(
+                        () -> asStored.apply(0),
+                        (_, value, total) -> asStored.apply(total.longValue() + Long.parseLong(value)),
+                        sums.withValueSerde(serde))
+                .toStream()
+                .mapValues(total -> Long.toString(total.longValue()))
+                .to("out");
+        return builder.build();
     }
 
     @Test

@@ -313,13 +313,13 @@ final class FormerInputsTest extends SwitchFixture {
     }
 
     @Test
-    void lenientShadowHasLostAChangelogSinceItsRestore_asks() {
+    void shadowAcceptsToHaveLostAChangelogSinceItsRestore_asks() {
         Consumer<StreamsBuilder> code =
                 builder -> sumsOf(builder.stream("in")).mapValues(sum -> sum + 1, Materialized.as("view"));
         startOriginal(code, 100);
         restore(save());
         shadow.cluster().topics().delete("next-view-changelog");
-        shadow.changeSetting("streamwright.strict", false);
+        shadow.changeSetting("deployment.accepted.changes", "view");
         startShadow(code);
 
         assertAsks("partial-state", "may lack earlier records in [view]");

@@ -57,7 +57,7 @@ final class TableWithoutStoreTest extends SwitchFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lenientShadowAddsAStoreThatCannotBeFilled_switchAsks(boolean anotherInstanceHasCreatedItsChangelog) {
+    void shadowAcceptsAStoreThatCannotBeFilled_switchAsks(boolean anotherInstanceHasCreatedItsChangelog) {
         copyARow();
         restore(save());
         if (anotherInstanceHasCreatedItsChangelog) {
@@ -65,7 +65,7 @@ final class TableWithoutStoreTest extends SwitchFixture {
                     .topics()
                     .create(new TopicSpec("next-view-changelog", 2, Map.of("cleanup.policy", "compact")));
         }
-        shadow.changeSetting("streamwright.strict", false);
+        shadow.changeSetting("deployment.accepted.changes", "view");
         startShadow(builder -> {
             KTable<String, Long> table = table(builder);
             table.toStream().to("out");

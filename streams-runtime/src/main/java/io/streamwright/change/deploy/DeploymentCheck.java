@@ -334,7 +334,7 @@ public final class DeploymentCheck {
         missingChangelogs = facts.missingChangelogs();
         hasSeenTopicIds = facts.ids().values().stream().anyMatch(id -> !id.equals(Uuid.ZERO_UUID));
         topicId = facts.idOf(deploymentTopic.name());
-        var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), declared.accepted());
+        var report = new DeploymentReport(applicationId, declared.accepted());
         Deployment next = new Comparison(
                         declared, facts, corrections.paths(), serdes, readings, pending, clock.nowMs(), report)
                 .decide(impaired);

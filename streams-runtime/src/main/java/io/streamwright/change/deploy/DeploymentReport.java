@@ -4,7 +4,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.control.Fill;
 import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.settings.Strictness;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +17,8 @@ import org.slf4j.LoggerFactory;
  * Lists the stores and internal topics that are kept, new, orphaned or incompatible, compared with the application's
  * earlier runs.
  *
+ * <p><b>Rule: a proven harm to state stops the start unless the user has accepted it</b>, in the replacement jars too.
+ *
  * <p>Confined to the thread that runs the {@link DeploymentCheck}.
  */
 public final class DeploymentReport {
@@ -27,15 +28,11 @@ public final class DeploymentReport {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentReport.class);
 
     private final String applicationId;
-    private final Strictness strictness;
     private final AcceptedChanges accepted;
     private final List<String> kept = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
     private final List<String> orphaned = new ArrayList<>();
     private final List<String> incompatible = new ArrayList<>();
-
-    /** Whether an incompatible change is refused whatever the strictness: Kafka Streams lacks the feature, or could not run it either. */
-    private boolean isNeverTolerated;
 
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -43,9 +40,8 @@ public final class DeploymentReport {
     private final Set<String> impaired = new HashSet<>();
     private Fill fill = Fill.NONE;
 
-    DeploymentReport(String applicationId, Strictness strictness, AcceptedChanges accepted) {
+    DeploymentReport(String applicationId, AcceptedChanges accepted) {
         this.accepted = accepted;
-        this.strictness = strictness;
         this.applicationId = applicationId;
     }
 
@@ -86,13 +82,7 @@ public final class DeploymentReport {
         }
     }
 
-    /** Notes that an incompatible store cannot even be restored from its changelog, or cleared for a rebuild. */
-    void unusable(Kind kind, String store) {
-        isNeverTolerated |= !accepts(kind, store);
-    }
-
     void abandoned(String store, RowKind work, String reason) {
-        isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
                 Kind.PENDING,
                 store,
@@ -104,7 +94,6 @@ public final class DeploymentReport {
     }
 
     void hidden(String store, String changelog, RowKind work) {
-        isNeverTolerated |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
                 Kind.PENDING,
                 store,
@@ -118,7 +107,6 @@ public final class DeploymentReport {
     }
 
     void unforwarded(String store) {
-        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 store,
@@ -126,7 +114,6 @@ public final class DeploymentReport {
     }
 
     void unwritten(String sink, long offsets) {
-        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 "sink",
@@ -151,7 +138,6 @@ public final class DeploymentReport {
     }
 
     void replacedTooEarly(String former, String successor, String reason, String remedy) {
-        isNeverTolerated = true;
         incompatible(
                 Kind.PENDING,
                 "topic",
@@ -175,7 +161,7 @@ public final class DeploymentReport {
     }
 
     boolean isCompatible() {
-        return incompatible.isEmpty() || (strictness == Strictness.LENIENT && !isNeverTolerated);
+        return incompatible.isEmpty();
     }
 
     void requireCompatible() {
@@ -210,8 +196,6 @@ public final class DeploymentReport {
     /** Returns the findings that need attention but do not prevent the start. */
     public List<String> warnings() {
         List<String> all = new ArrayList<>(warnings);
-        incompatible.forEach(
-                change -> all.add("tolerated, unless " + StreamsConfig.STRICT_CONFIG + "=true: " + change));
         if (!orphaned.isEmpty()) {
             all.add("orphaned=" + orphaned + " new=" + added
                     + ". Orphaned state and unread repartition records are not used."

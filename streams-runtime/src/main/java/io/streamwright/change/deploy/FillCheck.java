@@ -10,7 +10,6 @@ import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.StateDescription;
 import io.streamwright.migration.RecordedKinds;
-import io.streamwright.settings.Strictness;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RowKind;
@@ -97,7 +96,7 @@ final class FillCheck {
                 && now.keySet().stream().noneMatch(store -> matching.verdictOn(store) == Matching.Verdict.PASSED)
                 && !needsRebuild(changes, report)) {
             // Its targets were judged when it began.
-            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, declared.accepted());
+            var unreported = new DeploymentReport(applicationId, declared.accepted());
             Set<String> present = topology.tables().all().stream()
                     .map(new FillPlan(topology, Fill.NONE)::nameOf)
                     .collect(Collectors.toSet());

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports that the keys of a store have got other bytes.
  *
- * @param stops false to log the change only
+ * @param stops false if the user has accepted the change
  */
 record KeyChange(String store, boolean stops) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyChange.class);

@@ -25,7 +25,6 @@ import io.streamwright.loop.Clock;
 import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
-import io.streamwright.settings.Strictness;
 import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.HeldData;
@@ -73,7 +72,6 @@ final class SerdeCheck {
     private final EngineLog log;
     private final String applicationId;
     private final AcceptedChanges acceptedChanges;
-    private final boolean isStrict;
     private final Supplier<ErrorClassifier> classifier;
     private final StreamsConfig config;
     private final Clock clock;
@@ -96,7 +94,6 @@ final class SerdeCheck {
         this.log = log;
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.acceptedChanges = AcceptedChanges.of(config);
-        this.isStrict = Strictness.of(config.originals()) != Strictness.LENIENT;
         this.classifier = Suppliers.memoize(config::errorClassifier);
         this.config = config;
         this.clock = clock;
@@ -109,7 +106,7 @@ final class SerdeCheck {
      *
      * @param before null if no earlier run has described the store
      * @param hasChangelog whether a changelog of its own exists, with rows of this kind of store
-     * @param isCleared whether a rebuild will read each of its rows, so that no lenient start could run it either
+     * @param isCleared whether a rebuild will read each of its rows
      */
     RecordedSerdes check(
             DeclaredStore store,
@@ -122,17 +119,13 @@ final class SerdeCheck {
                 store.role().data(),
                 store.spec().format() == DslStoreFormat.HEADERS,
                 before,
-                side -> (isCleared || (isStrict && side.wasReadable(Readings.in(before))))
+                side -> (isCleared || side.wasReadable(Readings.in(before)))
                         && !acceptedChanges.has(side.kind(), store.spec().name()));
         // An edit may have converted only some of the rows in a savepoint.
         boolean isRestored = before != null && before.topicId().isEmpty();
         Sampled found = place.sample(hasChangelog, () -> place.readChangelog(isRestored));
         watchKeys(store, place, found);
-        if (isCleared) {
-            place.changesIn(found)
-                    .forEach(change ->
-                            report.unusable(change.kind(), store.spec().name()));
-        } else if (isLookedUp(place.kind) && place.hasOtherKeySerializer() && !place.isRefused(found)) {
+        if (!isCleared && isLookedUp(place.kind) && place.hasOtherKeySerializer() && !place.isRefused(found)) {
             // One can take the bytes of the other for another key, and write them again. No trial shows that.
             report.doubtful(
                     store.spec().name(),
@@ -177,8 +170,7 @@ final class SerdeCheck {
                     && isLookedUp(store.role().kind())) {
                 all.put(
                         KeyWatch.nameOf(applicationId, store.name()),
-                        new LocalKeys(new KeyChange(
-                                store.name(), isStrict && !acceptedChanges.has(Kind.KEYS, store.name()))));
+                        new LocalKeys(new KeyChange(store.name(), !acceptedChanges.has(Kind.KEYS, store.name()))));
             }
         }
         return Map.copyOf(all);
@@ -213,7 +205,7 @@ final class SerdeCheck {
             // These rows may have former keys for good. Those written from now on show the next change.
             rows.forEach(row -> place.accepted.add(row.id));
         }
-        var reporting = new KeyChange(store.spec().name(), isStrict && !isAccepted);
+        var reporting = new KeyChange(store.spec().name(), !isAccepted);
         boolean wasPlain = !Place.isAnyBytes(place.old.type(RecordedSerdes.keyField(place.kind, HeldData.WHOLE)));
         watches.putAll(new StoredKeys<>(
                         store,
@@ -221,7 +213,7 @@ final class SerdeCheck {
                         rows.stream().flatMap(row -> row.key.stream()).toList(),
                         reporting,
                         wasPlain ? Set.of(StoredKeys.FAITHFUL) : place.facts,
-                        isStrict ? readings : null)
+                        readings)
                 .watches());
     }
 
@@ -447,11 +439,9 @@ final class SerdeCheck {
             }
             if (types.containsValue("")) {
                 readings.learn(topic, found.reads.held(), found.reads.findings().keySet(), MAX_FACTS_AT_START);
-                if (isStrict) {
-                    // One trial at a time, and no task waits for that of another.
-                    Executor trials = MoreExecutors.newSequentialExecutor(Runnable::run);
-                    rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
-                }
+                // One trial at a time, and no task waits for that of another.
+                Executor trials = MoreExecutors.newSequentialExecutor(Runnable::run);
+                rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
             }
             return new RecordedSerdes(types, encodings, keySerializer, windowBytes, hasHeaders, Optional.of(accepted));
         }

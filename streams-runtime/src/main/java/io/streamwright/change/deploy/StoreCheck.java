@@ -74,9 +74,6 @@ record StoreCheck(
             return true;
         }
         report.incompatible(Kind.STATE, name, conflict.get());
-        if (old != null && compatibility.hasKeysWithoutItsWindows(old, now)) {
-            report.unusable(Kind.STATE, name);
-        }
         return false;
     }
 

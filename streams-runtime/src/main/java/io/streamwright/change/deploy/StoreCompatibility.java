@@ -3,11 +3,9 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.PartitionChanges;
 import io.streamwright.control.StateDescription;
-import io.streamwright.topology.StoreRole;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,17 +36,6 @@ record StoreCompatibility(Declaration declared, LogFacts facts) {
                 .or(() -> changedOwner(before, now).filter(_ -> inheritsRows))
                 .or(() -> changedPartitions(before, now).filter(_ -> !before.isOrphaned() || facts.mayHaveRows(now)))
                 .or(() -> changedTopic(before, now));
-    }
-
-    /** Returns whether a store would take the last bytes of its former keys for their windows, if those keys are long enough at all. */
-    boolean hasKeysWithoutItsWindows(StateDescription before, StateDescription now) {
-        return !before.shape().equals(StoreRole.CUSTOM_STORE)
-                && Stream.of("window store", "session store")
-                        .anyMatch(type ->
-                                now.shape().startsWith(type) && !before.shape().startsWith(type))
-                && now.hasOwnChangelog()
-                && now.topic().equals(before.topic())
-                && facts.mayHaveRows(now);
     }
 
     private Optional<String> missingRows(DeclaredStore store, StateDescription now) {

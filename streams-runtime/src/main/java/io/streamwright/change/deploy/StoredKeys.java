@@ -31,7 +31,6 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +66,7 @@ final class StoredKeys<K> {
     private final StoredSerde<K> serde;
     private final KeyChange reporting;
     private final Set<String> former;
-    private final @Nullable Readings readings;
+    private final Readings readings;
     private final Map<Bytes, Stored> keys = new LinkedHashMap<>();
     private final Set<Bytes> prefixes = new HashSet<>();
 
@@ -84,14 +83,14 @@ final class StoredKeys<K> {
 
     private record Change(String text, boolean isOfId) {}
 
-    /** Takes the facts of the former deployment, and where to record those of this one, if at all. */
+    /** Takes the facts of the former deployment, and where to record those of this one. */
     StoredKeys(
             DeclaredStore store,
             StoredSerde<K> serde,
             List<Stored> latest,
             KeyChange reporting,
             Set<String> former,
-            @Nullable Readings readings) {
+            Readings readings) {
         this.former = former;
         this.isLossy = former.contains(LOSSY);
         this.readings = readings;
@@ -136,7 +135,7 @@ final class StoredKeys<K> {
     }
 
     private Optional<Change> changeInStore(WrittenKey written, Object key, byte[] bytes, Serializer<?> serializer) {
-        if (readings != null && triesKeys) {
+        if (triesKeys) {
             Optional<Boolean> comesBack = read(bytes, List.of()).map(written::isSameAs);
             comesBack.ifPresent(is -> readings.learn(
                     store.topic(), Set.of(is ? FAITHFUL : LOSSY), is ? Set.of() : Set.of(FAITHFUL), Integer.MAX_VALUE));

@@ -123,16 +123,12 @@ final class DeploymentCheckTest {
     }
 
     @Test
-    void keysWouldLackTheirWindows_isRefusedAlsoIfNotStrict() throws InterruptedException {
-        String[] lenient = {"streamwright.strict", "false"};
+    void kindOfStoreChanges_isRefusedAlsoIfNotStrict() throws InterruptedException {
         run(topology(sessions(MINUTE)));
 
-        assertThatThrownBy(() -> run(topology(windowed(MINUTES)), lenient))
-                .isInstanceOf(IncompatibleDeploymentException.class);
-        run(topology(plain()), lenient);
-        assertThatThrownBy(() -> run(topology(windowed(MINUTES)), lenient))
+        assertThatThrownBy(() -> run(topology(plain()), "streamwright.strict", "false"))
                 .isInstanceOf(IncompatibleDeploymentException.class)
-                .hasMessageContaining("was a key-value store and is now a window store");
+                .hasMessageContaining("is now a key-value store");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -257,10 +253,14 @@ final class DeploymentCheckTest {
         Topology renumbered =
                 concatenation(stream -> stream.filter((key, value) -> true), Materialized.with(null, null));
         assertRefused(renumbered, "has its rows in store " + old);
-        assertThat(check(renumbered, harness.log(), "streamwright.strict", "false")
+        assertThat(check(
+                                renumbered,
+                                harness.log(),
+                                "deployment.accepted.changes",
+                                "state:KSTREAM-REDUCE-STATE-STORE-0000000003")
                         .verify()
                         .warnings())
-                .hasSize(3)
+                .hasSize(4)
                 .anyMatch(warning -> warning.contains("may differ from its table"))
                 .last()
                 .asString()

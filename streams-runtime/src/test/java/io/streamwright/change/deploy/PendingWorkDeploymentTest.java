@@ -102,7 +102,7 @@ final class PendingWorkDeploymentTest {
     }
 
     @Test
-    void checksAreNotStrict_onlyWorkThatKafkaStreamsLacksIsProtected() throws InterruptedException {
+    void checksAreNotStrict_workIsProtectedToo() throws InterruptedException {
         Operators branches = stream -> {
             LEFT_JOIN.apply(stream).to("out");
             return stream;
@@ -110,10 +110,9 @@ final class PendingWorkDeploymentTest {
         Operators delay = stream ->
                 stream.delay(Delayed.<String, String>inEventTime(MINUTE).withName("later"));
         run(topology(branches, delay));
-        assertRefused(topology(delay), "join window");
 
-        harness.runToEnd(topology(delay), StreamsConfig.STRICT_CONFIG, "false");
-
+        assertThatThrownBy(() -> harness.runToEnd(topology(delay), StreamsConfig.STRICT_CONFIG, "false"))
+                .hasMessageContaining("join window");
         assertThatThrownBy(() -> harness.runToEnd(topology(), StreamsConfig.STRICT_CONFIG, "false"))
                 .hasMessageContaining("store later-timers");
     }

@@ -513,7 +513,10 @@ final class FillTest {
         run(join);
 
         assertRefused(before.and(join), "store joined", "which starts empty");
-        run(before.and(join), "streamwright.strict", "false");
+        run(
+                before.and(join),
+                "deployment.accepted.changes",
+                "outdated:joined,state:KSTREAM-TOTABLE-STATE-STORE-0000000009");
 
         assertThat(harness.read("old")).containsExactly("e1=tea@0");
     }

@@ -131,9 +131,9 @@ final class RebuildTest extends VersionsFixture {
                             .toStream()
                             .foreach(counts::put));
         };
-        run(version.apply(1), "streamwright.strict", "false");
+        run(version.apply(1));
 
-        run(version.apply(2), "streamwright.strict", "false");
+        run(version.apply(2));
 
         assertThat(counts).isEqualTo(Map.of("bob", 1L, "ann", 1L));
     }
@@ -172,14 +172,17 @@ final class RebuildTest extends VersionsFixture {
 
     @ParameterizedTest
     @CsvSource({"a, b a", "a b, b a", "a b, b", "a, b a:named", "a, - a"})
-    void generatedNameOfAStreamsStoreChangesHands_isRefusedOrWarns(String before, String after) {
+    void generatedNameOfAStreamsStoreChangesHands_isRefusedUnlessAccepted(String before, String after) {
         harness.write("events", "ann", "x");
         run(tallies(before));
 
         assertThatThrownBy(() -> run(tallies(after)))
                 .isInstanceOf(IncompatibleDeploymentException.class)
                 .hasMessageContainingAll("state:" + FIRST_STORE, "has passed to another operator");
-        assertThat(warningsOf(tallies(after), "streamwright.strict", "false"))
+        assertThat(warningsOf(
+                        tallies(after),
+                        "deployment.accepted.changes",
+                        FIRST_STORE + ",KSTREAM-AGGREGATE-STATE-STORE-0000000006"))
                 .contains("has passed to another operator");
         assertThat(warningsOf(tallies(after))).doesNotContain("another operator");
     }
@@ -652,9 +655,9 @@ final class RebuildTest extends VersionsFixture {
                                         Materialized.with(null, texts)));
             }
         };
-        run(version.apply(List.of("a", "b")), "streamwright.strict", "false");
+        run(version.apply(List.of("a", "b")));
 
-        assertThatThrownBy(() -> run(version.apply(List.of("b", "a")), "streamwright.strict", "false"))
+        assertThatThrownBy(() -> run(version.apply(List.of("b", "a"))))
                 .isInstanceOf(IncompatibleDeploymentException.class)
                 .hasMessageContaining("[values:KTABLE-AGGREGATE");
     }

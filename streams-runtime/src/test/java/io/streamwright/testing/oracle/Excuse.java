@@ -39,8 +39,6 @@ enum Excuse {
     LATE_REPLAY("record dropped: window \\S+ is closed: .*; topic=(\\S+)"),
     /** Counts only for sessions, whose results depend on the order: a record does not reopen a closed one that is joined. */
     REPLAY_INTO_SESSIONS("^stores (\\[.*?]) get the replayed records after any newer"),
-    /** A lenient start has run what a strict one refuses. */
-    TOLERATED_CHANGE("tolerated, unless \\S+ \\w+ (\\S+):"),
     /** Counts only for a stream's aggregation with a generated name. Every renamed table gets this warning too. */
     RENUMBERED_STORE("orphaned=.* new=(\\[.*?])");
 

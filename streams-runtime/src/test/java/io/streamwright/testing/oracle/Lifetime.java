@@ -64,7 +64,6 @@ final class Lifetime implements AutoCloseable {
         tally.begin(choices.seed());
         Warnings.ofAll(
                 warning -> {
-                    switches.hear(warning);
                     if (switches.isOfShadow(warning)) {
                         application.note("unheeded: " + warning);
                     } else {

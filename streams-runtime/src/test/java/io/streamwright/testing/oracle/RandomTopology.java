@@ -132,7 +132,6 @@ final class RandomTopology {
     }
 
     private void generateChain(Map<Integer, Integer> filtersByLink) {
-        settings.put(StreamsConfig.STRICT_CONFIG, "true"); // the replacement jars would only warn of unread records
         if (Bystanders.areNeeded(choices)) {
             Bystanders.addTo(draft.builder());
         }

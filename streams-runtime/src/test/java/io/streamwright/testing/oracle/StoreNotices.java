@@ -118,12 +118,8 @@ final class StoreNotices {
     Runnable forShadow(boolean fromSavepoint) {
         Runnable first = fromSavepoint ? backUp() : () -> notices = new LinkedHashSet<>();
         int earlier = heard.size();
-        Set<Excuse> needingAQuestion = Set.of(
-                Excuse.RENUMBERED_STORE,
-                Excuse.UNCERTAIN_OWNER,
-                Excuse.TOLERATED_CHANGE,
-                Excuse.ACCEPTED_QUESTION,
-                Excuse.PARTIAL_INPUT);
+        Set<Excuse> needingAQuestion =
+                Set.of(Excuse.RENUMBERED_STORE, Excuse.UNCERTAIN_OWNER, Excuse.ACCEPTED_QUESTION, Excuse.PARTIAL_INPUT);
         return () -> {
             first.run();
             heard.stream()

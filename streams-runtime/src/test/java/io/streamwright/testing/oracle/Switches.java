@@ -55,8 +55,6 @@ final class Switches implements AutoCloseable {
     private int shadows;
 
     /** Whether a lenient start has run a store with unreadable rows, whose updates are then skipped. */
-    private boolean hasUnreadableStore;
-
     Switches(Choices choices, Application application, Repairs repairs, LiveCommands commands, Tally tally) {
         this.choices = choices;
         this.application = application;
@@ -108,11 +106,6 @@ final class Switches implements AutoCloseable {
         return hasShadow()
                 && warning.matches(
                         "(?s)(application|shadow) " + shadow.app().id() + ": (?!output \\S+ is not filled).*");
-    }
-
-    void hear(String warning) {
-        hasUnreadableStore |=
-                choices.has(Feature.LENIENT) && warning.contains("its serde cannot read the stored values");
     }
 
     /** Starts a shadow, or deploys another version of the present one. */
@@ -318,7 +311,6 @@ final class Switches implements AutoCloseable {
                         || (!isFromSavepoint && !application.hasWholeInputs());
             case "dead-letters" ->
                 hasTaken(Action.SKIP, Action.REPLAY)
-                        || hasUnreadableStore
                         || (hasTaken(Action.MOVE, Action.SWITCH)
                                 && finding.matches(".*(under the ids|derived results).*"))
                         || (shadow.explains("wall-clock") && finding.contains("derived results"));

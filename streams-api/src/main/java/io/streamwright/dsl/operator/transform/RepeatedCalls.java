@@ -1,7 +1,6 @@
 package io.streamwright.dsl.operator.transform;
 
 import io.streamwright.errors.ProcessorStateException;
-import io.streamwright.settings.Strictness;
 import io.streamwright.topology.Immutables;
 import io.streamwright.topology.OperatorNotes;
 import java.util.LinkedHashMap;
@@ -36,7 +35,6 @@ final class RepeatedCalls {
 
     private boolean isRepeated;
     private boolean hasWarned;
-    private boolean toleratesOldValues;
 
     RepeatedCalls(Set<String> stores) {
         this.subject = "the transformer of a transformValues writes to its stores " + new TreeSet<>(stores);
@@ -108,11 +106,10 @@ final class RepeatedCalls {
         }
     }
 
-    /** Rejects an old value that contradicts an earlier call. Kafka Streams forwards it. */
-    void checkOldValue(OperatorNotes context, @Nullable Call earlier, @Nullable Object input, @Nullable Object result) {
-        if (!toleratesOldValues && earlier != null && earlier.contradicts(input, result)) {
-            Strictness.of(context.appConfigs()).reject(failure("its old value was needed"));
-            toleratesOldValues = true;
+    /** Throws if an old value contradicts an earlier call, since an aggregate would subtract what it never added. */
+    void checkOldValue(@Nullable Call earlier, @Nullable Object input, @Nullable Object result) {
+        if (earlier != null && earlier.contradicts(input, result)) {
+            throw failure("its old value was needed");
         }
     }
 

@@ -91,7 +91,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
                         () -> transformed(record, change.newValue()));
         VOut oldValue = role.sendsOldValues() ? transformed(record, change.oldValue()) : null;
         if (repeats != null && role.sendsOldValues()) {
-            repeats.checkOldValue(OperatorNotes.of(context()), earlier, change.oldValue(), oldValue);
+            repeats.checkOldValue(earlier, change.oldValue(), oldValue);
         }
         context().forward(record.withValue(new Change<>(newValue, oldValue, change.latest())));
     }
