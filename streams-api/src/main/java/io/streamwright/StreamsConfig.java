@@ -540,7 +540,7 @@ public class StreamsConfig extends AbstractConfig {
     /** The prefix of thread and metric names. Defaults to the application id. */
     public static final String CLIENT_ID_CONFIG = "client.id";
 
-    /** The replication factor of internal topics; -1 uses the broker's default. Default -1. */
+    /** The replication factor of internal topics; -1 uses the broker's default, or that of the inputs if it is higher. Default -1. */
     public static final String REPLICATION_FACTOR_CONFIG = "replication.factor";
 
     /** How long to wait before a failed call is repeated. Milliseconds; default 100. */

@@ -249,6 +249,7 @@ public final class DeadLetterQueue {
                 .orElse(settings.topicSettings());
         var replays = new ReplayTopic(application.id());
         LogAdmin topics = application.log().topics();
+        topics.replicateLike(() -> Inventory.topicsOf(sources.elementSet()));
         new TopicCreation(topics, common).createIfMissing(specOf(replays, topics, common, sources.elementSet()));
         // Brokers tell the ACLs only of topics that exist.
         var ofNewTopic = new Preflight(application, accepted, IllegalArgumentException::new);

@@ -99,6 +99,8 @@ final class InstanceStart {
         topics.awaitBrokers();
         Optional<ShadowStart> shadow = topics.createCopies();
         LayoutTracker layout = topics.lookUp();
+        log.topics()
+                .replicateLike(() -> layout.current().inputPartitions(_ -> true).keySet());
         Verified verified = checkDeployment(layout, shadow);
         var member = new LocalMember(services, config, log, layout, verified.definitions());
         RebalanceParticipant participant = member.createParticipant();

@@ -94,6 +94,7 @@ final class RestorePlan {
         this.retained = new SavedInputs(savepoint, inventory, options);
         this.manifest = retained.withTopicsForFormerRows();
         this.repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
+        check.application().log().topics().replicateLike(() -> Sets.union(savedInputs, inventory.inputs()));
         planDeletion();
         repair.needToDelete(deletedTopics);
         repair.needToWrite(writtenTopics().keySet());

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -166,6 +167,11 @@ abstract class ForwardingTopics implements LogAdmin {
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
         return topics.offsetsAt(partitions, timestampMs);
+    }
+
+    @Override
+    public void replicateLike(Supplier<Set<String>> inputs) {
+        topics.replicateLike(inputs);
     }
 
     @Override

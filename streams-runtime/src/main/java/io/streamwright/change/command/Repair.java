@@ -71,6 +71,7 @@ public final class Repair {
         this.check = before.check();
         this.application = before.application();
         this.creation = new TopicCreation(application.log().topics(), common);
+        application.log().topics().replicateLike(before::inputs);
         check.needWriter();
         if (check.presenceOf(before.deploymentTopic()) == Presence.HIDDEN
                 && !before.stateTopics().isEmpty()

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -32,6 +33,9 @@ public interface BrokerlessTopics extends LogAdmin {
 
     @Override
     default void waitForQuotaWhile(BooleanSupplier isWanted) {}
+
+    @Override
+    default void replicateLike(Supplier<Set<String>> inputs) {}
 
     @Override
     default void forgetStaleBrokers() {}

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -48,6 +49,9 @@ public interface LogAdmin extends LogTopics {
      * waited then throws {@link org.apache.kafka.common.errors.ThrottlingQuotaExceededException}.
      */
     void waitForQuotaWhile(BooleanSupplier isWanted);
+
+    /** Makes the topics that this client creates from now on at least as safe as some inputs, unless the settings choose their replication. */
+    void replicateLike(Supplier<Set<String>> inputs);
 
     /**
      * Keeps later lookups away from brokers that have lost their partitions and groups without knowing it. Call it before lookups that must

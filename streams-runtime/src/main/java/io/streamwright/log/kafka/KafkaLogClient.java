@@ -94,6 +94,7 @@ final class KafkaLogClient implements EngineLog {
         this.ends = new TransactionEnds(requests, clients.singleAttemptAdmin(), clock);
         this.transactionLog = new TransactionLogCheck(admin, requests.timeoutMs());
         NewTopics newTopics = new NewTopics(clock);
+        var brokers = new BrokerSettings(admin, newTopics);
         this.topics = new KafkaTopics(
                 admin,
                 requests,
@@ -105,10 +106,10 @@ final class KafkaLogClient implements EngineLog {
                                 admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs))
                                         .clusterId()),
                         clock),
-                new BrokerSettings(admin, newTopics),
+                brokers,
                 newTopics,
                 AclFailures.of(settings.admin()),
-                settings.replicationFactor(),
+                new NewReplicas(admin, brokers, settings.replicationFactor()),
                 ends,
                 new ConcurrentHashMap<>(),
                 this::metadataProducer,

@@ -56,7 +56,6 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -74,6 +73,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -91,7 +91,6 @@ import org.slf4j.LoggerFactory;
  * @param purgeAdmin returns an admin client for slow requests, on which no task depends
  * @param contact checks connectivity before the first request
  * @param acls explains the admin client's authorization failures
- * @param replicationFactor for new topics; empty for the broker's default
  * @param ends waits for this client's transactions to become visible
  * @param seenPartitionCounts the partition counts that topics had when they were last described; a concurrent map
  * @param producers opens a producer without transactions, whose calls block for at most the given time
@@ -104,7 +103,7 @@ record KafkaTopics(
         BrokerSettings settings,
         NewTopics newTopics,
         AclFailures acls,
-        Optional<Short> replicationFactor,
+        NewReplicas replicas,
         TransactionEnds ends,
         Map<String, Integer> seenPartitionCounts,
         Function<Duration, Producer<byte[], byte[]>> producers,
@@ -126,6 +125,11 @@ record KafkaTopics(
     @Override
     public void waitForQuotaWhile(BooleanSupplier isWanted) {
         quota.waitWhile(isWanted);
+    }
+
+    @Override
+    public void replicateLike(Supplier<Set<String>> inputs) {
+        replicas.follow(inputs);
     }
 
     @Override
@@ -279,16 +283,39 @@ record KafkaTopics(
         return failures;
     }
 
+    /** A cluster that refuses the replication of the inputs gets the request that Kafka Streams would send. */
     private Map<String, RuntimeException> createTopics(Collection<TopicSpec> specs, CreateTopicsOptions options) {
+        NewReplicas.Choice safe = replicas.choose(specs);
+        Map<String, RuntimeException> failures = createTopics(specs, safe, options);
+        if (safe.equals(replicas.configured())) {
+            return failures;
+        }
+        for (TopicSpec spec : specs) {
+            RuntimeException refusal = failures.get(spec.name());
+            if (refusal != null
+                    && (refusal instanceof InvalidReplicationFactorException || Refusals.isOfSettings(refusal))) {
+                failures.remove(spec.name());
+                failures.putAll(createTopics(List.of(spec), replicas.configured(), options));
+                if (!failures.containsKey(spec.name()) && !options.shouldValidateOnly()) {
+                    LOG.warn(
+                            "topic {} is less safe than the inputs, because the cluster refuses their replication: {}",
+                            spec.name(),
+                            refusal.getMessage());
+                }
+            }
+        }
+        return failures;
+    }
+
+    private Map<String, RuntimeException> createTopics(
+            Collection<TopicSpec> specs, NewReplicas.Choice replication, CreateTopicsOptions options) {
         Map<String, RuntimeException> failures = mutate(
                 specs.stream().map(TopicSpec::name).collect(Collectors.toSet()),
                 AclOperation.CREATE,
                 names -> admin.createTopics(
                                 specs.stream()
                                         .filter(spec -> names.contains(spec.name()))
-                                        .map(spec -> new NewTopic(
-                                                        spec.name(), Optional.of(spec.partitions()), replicationFactor)
-                                                .configs(spec.config()))
+                                        .map(replication::applyTo)
                                         .toList(),
                                 options.retryOnQuotaViolation(false))
                         .values());
