@@ -17,13 +17,13 @@ import java.util.stream.Stream;
  * @param stores the recorded stores
  */
 public record Builds(Map<String, StateDescription> stores) {
-    private static final Note<Long> FILLED = Note.ofNumber("filled");
     private static final Splitter ITEMS = Splitter.on(',').omitEmptyStrings();
 
     /** Returns the next record of a store, with the id of its last fill. */
     public StateDescription noteIn(StateDescription next, String store, Fill fill) {
         Optional<Long> id = fill.targets().contains(store) ? Optional.of(fill.id()) : fillOf(store);
-        return id.map(last -> next.noting(FILLED, last)).orElse(next);
+        return id.map(last -> next.noting(notes -> notes.withLastFill(Optional.of(last))))
+                .orElse(next);
     }
 
     public String list(Collection<String> names) {
@@ -57,6 +57,6 @@ public record Builds(Map<String, StateDescription> stores) {
 
     private Optional<Long> fillOf(String store) {
         return Optional.ofNullable(stores.get(store))
-                .flatMap(record -> record.notes().get(FILLED));
+                .flatMap(record -> record.notes().lastFill());
     }
 }

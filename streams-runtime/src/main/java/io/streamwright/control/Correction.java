@@ -3,7 +3,6 @@ package io.streamwright.control;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import io.streamwright.StreamsConfig;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -53,33 +52,5 @@ public record Correction(
 
     public Correction withStore(String other) {
         return new Correction(kind, other, layout, outputs, topic, ranges);
-    }
-
-    String toLine() {
-        return Fields.join(
-                        kind,
-                        store,
-                        layout.type(),
-                        layout.windowBytes(),
-                        layout.partitions(),
-                        String.join(",", layout.placedBy()),
-                        String.join(",", outputs),
-                        topic)
-                + Fields.each(
-                        ranges.entrySet(),
-                        range -> Fields.join(range.getKey(), range.getValue().startOffset, range.getValue().endOffset));
-    }
-
-    static Correction parse(Fields line) {
-        Map<Integer, Range> ranges = new HashMap<>();
-        line.groupsFrom(8, 3)
-                .forEach(range -> ranges.put(range.integer(0), new Range(range.number(1), range.number(2))));
-        return new Correction(
-                Kind.valueOf(line.text(0)),
-                line.text(1),
-                new KeyLayout(line.text(2), line.integer(3), line.integer(4), Set.copyOf(line.list(5))),
-                Set.copyOf(line.list(6)),
-                line.text(7),
-                ranges);
     }
 }

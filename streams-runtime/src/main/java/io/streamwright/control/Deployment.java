@@ -7,29 +7,69 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Nonces;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The deployment record: the part of a {@code DeploymentImage} that describes the application's state. A start brings it up to date,
+ * The deployment record: the part of the deployment topic that describes the application's state. A start brings it up to date,
  * and a reset or restore replaces it.
  *
- * @param others the entries that describe no store, by their keys
+ * @param outputs those of tables; empty if they are not on record
+ * @param outputTopics the topics of the outputs that the last start had
+ * @param topicIds the ids that the application has given its topics, on a service without topic ids
  */
-public record Deployment(RecordedState state, Map<String, Entry> others) {
-    public static final Deployment EMPTY = new Deployment(RecordedState.EMPTY, Map.of());
+public record Deployment(
+        RecordedState state,
+        Optional<RecordedTopics> topics,
+        Optional<Map<String, TableOutput>> outputs,
+        Map<String, OutputTopic> outputTopics,
+        Entry.Corrections corrections,
+        Optional<Entry.Mend> mend,
+        Optional<RepairMark> mark,
+        Map<String, Uuid> topicIds) {
+    public static final Deployment EMPTY = of(List.of());
 
     public Deployment {
+        outputs = outputs.map(ImmutableSortedMap::copyOf);
+        outputTopics = ImmutableSortedMap.copyOf(outputTopics);
+        topicIds = ImmutableSortedMap.copyOf(topicIds);
+    }
 
-        others = ImmutableSortedMap.copyOf(others);
+    /** Puts a record together from its entries, which have distinct keys. */
+    public static Deployment of(Collection<Entry> entries) {
+        return new Deployment(
+                new RecordedState(
+                        all(entries, Entry.State.class)
+                                .collect(Collectors.toMap(Entry.State::name, Entry.State::description)),
+                        GraphPages.join(all(entries, Entry.GraphPage.class).toList()),
+                        one(entries, Entry.Filling.class).map(Entry.Filling::fill),
+                        one(entries, Entry.Gaps.class).map(Entry.Gaps::gaps).orElse(StateGaps.NONE),
+                        one(entries, Entry.Edits.class).map(Entry.Edits::marks).orElse(EditMarks.NONE)),
+                one(entries, Entry.Topics.class).map(Entry.Topics::topics),
+                one(entries, Entry.Outputs.class).map(Entry.Outputs::all),
+                one(entries, Entry.OutputTopics.class)
+                        .map(Entry.OutputTopics::all)
+                        .orElse(Map.of()),
+                one(entries, Entry.Corrections.class).orElse(Entry.Corrections.NONE),
+                one(entries, Entry.Mend.class),
+                one(entries, Entry.Mark.class).map(Entry.Mark::mark),
+                all(entries, Entry.TopicId.class).collect(Collectors.toMap(Entry.TopicId::topic, Entry.TopicId::id)));
+    }
+
+    private static <E extends Entry> Stream<E> all(Collection<Entry> entries, Class<E> kind) {
+        return entries.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    private static <E extends Entry> Optional<E> one(Collection<Entry> entries, Class<E> kind) {
+        return all(entries, kind).findAny();
     }
 
     public Map<String, StateDescription> descriptions() {
@@ -38,35 +78,6 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
 
     public Optional<RecordedFill> fill() {
         return state.fill();
-    }
-
-    /**
-     * Returns the list of the application's topics.
-     *
-     * @throws IllegalArgumentException if it is damaged
-     */
-    public Optional<RecordedTopics> topics() {
-        if (others.get(Keys.TOPICS) instanceof Entry.Damaged damaged) {
-            throw new IllegalArgumentException(damaged.reason());
-        }
-        return all(Entry.Topics.class).findAny().map(Entry.Topics::topics);
-    }
-
-    /** Returns the outputs of tables; empty if an earlier release has run last. */
-    public Optional<Map<String, TableOutput>> outputs() {
-        return all(Entry.Outputs.class).findAny().map(Entry.Outputs::all);
-    }
-
-    /** Returns the topics of the outputs that the last start had; none if that was of an earlier release. */
-    public Map<String, OutputTopic> outputTopics() {
-        return all(Entry.OutputTopics.class)
-                .findAny()
-                .map(Entry.OutputTopics::all)
-                .orElse(Map.of());
-    }
-
-    public Optional<Entry.Mend> mend() {
-        return all(Entry.Mend.class).findAny();
     }
 
     /** Returns why an output cannot be mended, as far as this record tells; empty if it can. */
@@ -86,10 +97,6 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
         return TableOutput.warning(output, obstacleToMending(output));
     }
 
-    public Entry.Corrections corrections() {
-        return all(Entry.Corrections.class).findAny().orElse(Entry.Corrections.NONE);
-    }
-
     /** Returns the names of the outputs of tables. Without their descriptions, any output of a store may be one. */
     public Set<String> outputNames() {
         return outputs()
@@ -98,31 +105,28 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
                         RecordedTopics.derivedFrom(descriptions().values()).outputs());
     }
 
-    public Optional<RepairMark> mark() {
-        return all(Entry.Mark.class).findAny().map(Entry.Mark::mark);
-    }
-
-    /** Returns the id of the {@code LedgerTopic} that release 43e9629b has seen, which is empty on brokers without ids. */
-    public Optional<String> formerLedgerId() {
-        return all(Entry.FormerLedger.class)
-                .findAny()
-                .flatMap(Entry.FormerLedger::topicId)
-                .map(id -> id.equals(Uuid.ZERO_UUID.toString()) ? "" : id);
-    }
-
-    /** Returns the ids that the application has given its topics, on a service without topic ids. */
-    public Map<String, Uuid> topicIds() {
-        return all(Entry.TopicId.class)
-                .collect(Collectors.toMap(
-                        Entry.TopicId::topic, id -> SubstituteId.RECORDED.withLowerHalf(id.lowerHalf())));
-    }
-
-    private <E extends Entry> Stream<E> all(Class<E> kind) {
-        return others.values().stream().filter(kind::isInstance).map(kind::cast);
-    }
-
     public Deployment withState(RecordedState next) {
-        return new Deployment(next, others);
+        return new Deployment(next, topics, outputs, outputTopics, corrections, mend, mark, topicIds);
+    }
+
+    public Deployment withTopics(RecordedTopics next) {
+        return new Deployment(state, Optional.of(next), outputs, outputTopics, corrections, mend, mark, topicIds);
+    }
+
+    public Deployment withOutputs(Map<String, TableOutput> next) {
+        return new Deployment(state, topics, Optional.of(next), outputTopics, corrections, mend, mark, topicIds);
+    }
+
+    public Deployment withOutputTopics(Map<String, OutputTopic> next) {
+        return new Deployment(state, topics, outputs, next, corrections, mend, mark, topicIds);
+    }
+
+    public Deployment withCorrections(Entry.Corrections next) {
+        return new Deployment(state, topics, outputs, outputTopics, next, mend, mark, topicIds);
+    }
+
+    public Deployment withMend(Entry.Mend next) {
+        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.of(next), mark, topicIds);
     }
 
     public Deployment withFill(RecordedFill fill) {
@@ -135,10 +139,6 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
 
     public Deployment withoutGaps() {
         return withState(state.withGaps(StateGaps.NONE));
-    }
-
-    public Deployment withOutputs(Map<String, TableOutput> outputs) {
-        return with(List.of(new Entry.Outputs(outputs)));
     }
 
     public Set<String> outdatedOutputs() {
@@ -181,59 +181,30 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
                 .orElse(this);
     }
 
-    public Deployment withOutputTopics(Map<String, OutputTopic> topics) {
-        return with(List.of(topics.isEmpty() ? new Entry.Removal(Keys.OUTPUT_TOPICS) : new Entry.OutputTopics(topics)));
-    }
-
-    public Deployment withMend(Entry.Mend request) {
-        return with(List.of(request));
-    }
-
     public Deployment withoutMend() {
-        return with(List.of(new Entry.Removal(Keys.MEND)));
+        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.empty(), mark, topicIds);
     }
 
-    public Deployment withCorrections(Entry.Corrections next) {
-        return with(List.of(next.equals(Entry.Corrections.NONE) ? new Entry.Removal(next.key()) : next));
-    }
-
-    public Deployment withTopics(RecordedTopics topics) {
-        return with(List.of(new Entry.Topics(topics)));
-    }
-
-    public Deployment marked(RepairMark mark, RecordedTopics topics) {
-        return with(List.of(new Entry.Topics(topics), new Entry.Mark(mark)));
+    public Deployment marked(RepairMark next, RecordedTopics all) {
+        return new Deployment(
+                state, Optional.of(all), outputs, outputTopics, corrections, mend, Optional.of(next), topicIds);
     }
 
     public Deployment unmarked() {
-        return with(List.of(new Entry.Removal(Keys.MARK)));
+        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, Optional.empty(), topicIds);
     }
 
     /** Returns a copy in which each of some topics has an id if it exists, and none otherwise. */
-    public Deployment withIdsFor(Set<String> topics, Set<String> existing) {
-        Set<String> identified = topicIds().keySet();
-        return with(topics.stream()
-                .filter(topic -> existing.contains(topic) != identified.contains(topic))
-                .<Entry>map(topic -> existing.contains(topic)
-                        ? new Entry.TopicId(topic, Nonces.next())
-                        : new Entry.Removal(Keys.ID_PREFIX + topic))
-                .toList());
-    }
-
-    public Deployment with(List<Entry> changes) {
-        Map<String, StateDescription> nextStores = state.toEntries();
-        Map<String, Entry> nextOthers = new HashMap<>(others);
-        for (Entry change : changes) {
-            if (change instanceof Entry.Removal) {
-                nextStores.remove(change.key());
-                nextOthers.remove(change.key());
-            } else if (change instanceof Entry.Store store) {
-                nextStores.put(store.key(), store.description());
+    public Deployment withIdsFor(Set<String> names, Set<String> existing) {
+        Map<String, Uuid> ids = new HashMap<>(topicIds);
+        for (String topic : names) {
+            if (existing.contains(topic)) {
+                ids.computeIfAbsent(topic, _ -> SubstituteId.RECORDED.withLowerHalf(Nonces.next()));
             } else {
-                nextOthers.put(change.key(), change);
+                ids.remove(topic);
             }
         }
-        return new Deployment(RecordedState.ofEntries(nextStores), nextOthers);
+        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, mark, ids);
     }
 
     /** Returns the entries that turn this record into another. */
@@ -242,18 +213,41 @@ public record Deployment(RecordedState state, Map<String, Entry> others) {
         Map<String, Entry> after = next.entries();
         List<Entry> changes = new ArrayList<>();
         for (String key : Sets.union(before.keySet(), after.keySet())) {
-            var absent = new Entry.Removal(key);
-            Entry entry = after.getOrDefault(key, absent);
-            if (!Objects.equals(entry.value(), before.getOrDefault(key, absent).value())) {
+
+            Entry entry = after.getOrDefault(key, new Entry.Removal(key));
+            if (!entry.equals(before.get(key))) {
                 changes.add(entry);
             }
         }
         return changes;
     }
 
-    private Map<String, Entry> entries() {
-        Map<String, Entry> all = new TreeMap<>(others);
-        state.toEntries().forEach((name, store) -> all.put(name, new Entry.Store(name, store)));
-        return all;
+    /** Returns the entries that store it, by their keys. Empty parts have none. */
+    public Map<String, Entry> entries() {
+        List<Entry> all = new ArrayList<>();
+        descriptions().forEach((name, description) -> all.add(new Entry.State(name, description)));
+        state.graph().map(GraphPages::split).ifPresent(all::addAll);
+        state.fill().map(Entry.Filling::new).ifPresent(all::add);
+        Optional.of(state.gaps())
+                .filter(Predicate.not(StateGaps.NONE::equals))
+                .map(Entry.Gaps::new)
+                .ifPresent(all::add);
+        Optional.of(state.edits())
+                .filter(Predicate.not(EditMarks.NONE::equals))
+                .map(Entry.Edits::new)
+                .ifPresent(all::add);
+        topics.map(Entry.Topics::new).ifPresent(all::add);
+        outputs.map(Entry.Outputs::new).ifPresent(all::add);
+        Optional.of(outputTopics)
+                .filter(Predicate.not(Map::isEmpty))
+                .map(Entry.OutputTopics::new)
+                .ifPresent(all::add);
+        Optional.of(corrections)
+                .filter(Predicate.not(Entry.Corrections.NONE::equals))
+                .ifPresent(all::add);
+        mend.ifPresent(all::add);
+        mark.map(Entry.Mark::new).ifPresent(all::add);
+        topicIds.forEach((topic, id) -> all.add(new Entry.TopicId(topic, id)));
+        return Maps.uniqueIndex(all, Entry::key);
     }
 }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byPlace the edit of each mark, oldest first
  * @param lastEdit the number of the last edit; 0 if there was none
+ * @param isIncomplete whether the state may have had edits or fills that left no mark. A start {@linkplain #dated dates} that
  */
-public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
-    public static final EditMarks NONE = new EditMarks(Map.of(), 0);
-
-    /** No store can have this name. */
-    static final String NAME = "application edits";
+public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit, boolean isIncomplete) {
+    public static final EditMarks NONE = new EditMarks(Map.of(), 0, false);
 
     /** The place of erased keys. */
     public static final String EVERYWHERE = "all stores";
@@ -50,7 +47,7 @@ public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
         CONVERTED,
         /** Keys were erased by a test, which saw only those that the savepoint had. */
         TESTED,
-        /** An earlier release has had the state until then. It notes neither edits nor {@link Builds}. */
+        /** Until then, neither edits nor {@link Builds} were noted. */
         UNNOTED
     }
 
@@ -65,25 +62,21 @@ public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
         byPlace = ImmutableSortedMap.copyOf(Maps.transformValues(byPlace, ImmutableMap::copyOf));
     }
 
-    public static EditMarks of(Map<String, Map<String, Long>> byPlace) {
+    public static EditMarks of(Map<String, Map<String, Long>> byPlace, boolean isIncomplete) {
         return new EditMarks(
                 byPlace,
                 byPlace.values().stream()
                         .flatMap(marks -> marks.values().stream())
-                        .reduce(0L, Math::max));
+                        .reduce(0L, Math::max),
+                isIncomplete);
     }
 
-    static EditMarks in(Map<String, StateDescription> records) {
-        Notes notes = Optional.ofNullable(records.get(NAME))
-                .map(StateDescription::notes)
-                .orElse(Notes.NONE);
-        return of(Maps.toMap(
-                notes.names(), place -> notes.get(Note.ofNumbersByName(place)).orElseThrow()));
-    }
-
-    /** Returns a copy with the mark that an earlier release has had the state until now. */
-    public EditMarks afterEarlierRelease(long nowMs) {
-        Draft draft = next(nowMs);
+    /** Returns marks that are complete from now on. */
+    public EditMarks dated(long nowMs) {
+        if (!isIncomplete) {
+            return this;
+        }
+        Draft draft = of(byPlace, false).next(nowMs);
         draft.changed(UNKNOWN_PLACE, Change.UNNOTED);
         return draft.toMarks();
     }
@@ -121,8 +114,9 @@ public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
         return byPlace.getOrDefault(EVERYWHERE, Map.of()).values().stream().anyMatch(edit -> edit > afterEdit);
     }
 
-    public boolean hasEarlierReleaseRun(long afterEdit) {
-        return has(UNKNOWN_PLACE, Change.UNNOTED, afterEdit);
+    /** Returns whether edits or fills after an edit may have left no mark. */
+    public boolean mayLackMarks(long afterEdit) {
+        return isIncomplete || has(UNKNOWN_PLACE, Change.UNNOTED, afterEdit);
     }
 
     public Verdict about(String place, byte @Nullable [] key, long afterEdit) {
@@ -149,26 +143,19 @@ public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
 
     /** Begins the edit of a savepoint. Its time keeps the numbers growing after a reset, which removes the marks. */
     public Draft next(long createdMs) {
-        return new Draft(byPlace, Math.max(createdMs, lastEdit + 1));
-    }
-
-    /** Returns the entry; empty if there are no marks. */
-    Optional<StateDescription> toRecord() {
-        Notes notes = Notes.NONE;
-        for (Map.Entry<String, Map<String, Long>> place : byPlace.entrySet()) {
-            notes = notes.with(Note.ofNumbersByName(place.getKey()), place.getValue());
-        }
-        return byPlace.isEmpty() ? Optional.empty() : Optional.of(StateDescription.ofNotes(Map.of(), notes));
+        return new Draft(byPlace, Math.max(createdMs, lastEdit + 1), isIncomplete);
     }
 
     /** Adds the marks of one edit. Confined to one thread. */
     public static final class Draft {
         private final Map<String, Map<String, Long>> byPlace = new HashMap<>();
         private final long edit;
+        private final boolean isIncomplete;
 
-        private Draft(Map<String, Map<String, Long>> earlier, long edit) {
+        private Draft(Map<String, Map<String, Long>> earlier, long edit, boolean isIncomplete) {
             earlier.forEach((place, marks) -> byPlace.put(place, new LinkedHashMap<>(marks)));
             this.edit = edit;
+            this.isIncomplete = isIncomplete;
         }
 
         /** Notes that a row was put, deleted or erased. */
@@ -201,7 +188,7 @@ public record EditMarks(Map<String, Map<String, Long>> byPlace, long lastEdit) {
         }
 
         public EditMarks toMarks() {
-            return of(byPlace);
+            return of(byPlace, isIncomplete);
         }
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The events of an application's history, each at its position. Immutable.
  *
- * <p>The position of an event follows from its offset, which compaction keeps. Those of release 43e9629b come first, with their offsets
- * in the {@code LedgerTopic} as positions. Queries skip the events that they cannot read; see {@link #requireReadable}.
+ * <p>The position of an event follows from its offset, which compaction keeps. Those from the ledger come first, with their offsets
+ * there as positions. Queries skip the events that they cannot read; see {@link #requireReadable}.
  */
 public final class Events {
     /** The position of offset 0 of the deployment topic, which is behind every offset of a ledger. */
@@ -66,13 +66,10 @@ public final class Events {
         return this;
     }
 
-    private void refuseUnreadable(Predicate<String> kinds) {
-        eventsOf(Event.Unreadable.class)
-                .filter(event -> kinds.test(event.kind()))
-                .findFirst()
-                .ifPresent(event -> {
-                    throw event.refusal(topic);
-                });
+    private void refuseUnreadable(Predicate<Event.Unreadable> isNeeded) {
+        eventsOf(Event.Unreadable.class).filter(isNeeded).findFirst().ifPresent(event -> {
+            throw event.refusal(topic);
+        });
     }
 
     /** Returns the position at which the first command began to append. */
@@ -114,8 +111,7 @@ public final class Events {
     }
 
     private static boolean isRewind(Event event) {
-        return event instanceof Rewind
-                || (event instanceof Event.Unreadable other && other.kind().equals(Rewind.KIND));
+        return event instanceof Rewind || (event instanceof Event.Unreadable other && other.mayBe(Rewind.class));
     }
 
     /** Returns the position of a savepoint. */
@@ -150,7 +146,7 @@ public final class Events {
      * @throws IllegalArgumentException if the event of one is damaged
      */
     public List<GrownInput> grownInputs() {
-        refuseUnreadable(GrownInput.KIND::equals);
+        refuseUnreadable(event -> event.mayBe(GrownInput.class));
         return eventsOf(GrownInput.class).toList();
     }
 

@@ -12,23 +12,8 @@ import java.util.List;
  */
 public record GrownInput(String topic, String topicId, int formerCount, boolean isHashed, List<Long> endOffsets)
         implements Event {
-    static final String KIND = "grown";
 
     public GrownInput {
         endOffsets = List.copyOf(endOffsets);
-    }
-
-    @Override
-    public String value() {
-        return Fields.join(KIND, topic, topicId, formerCount, isHashed) + Fields.each(endOffsets, Object::toString);
-    }
-
-    static GrownInput decode(Fields fields) {
-        return new GrownInput(
-                fields.text(1),
-                fields.text(2),
-                fields.integer(3),
-                fields.flag(4),
-                fields.from(5).stream().map(Long::valueOf).toList());
     }
 }

@@ -1,9 +1,7 @@
 package io.streamwright.control;
 
-import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +10,6 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Where an application's outputs ended at the cut of a savepoint that was taken while it ran. That orders its dead letters. It also has
  * where the topics of its global tables ended before that, which tells a shadow whether they have changed.
- *
- * <p>Stored as {@code TOPIC TOPIC_ID OFFSET,OFFSET...} for each topic.
  *
  * @param topics lacks those whose ends are not known
  */
@@ -31,24 +27,5 @@ public record OutputEnds(Map<String, Topic> topics) {
 
     public OutputEnds without(Set<String> omitted) {
         return new OutputEnds(Maps.filterKeys(topics, topic -> !omitted.contains(topic)));
-    }
-
-    String toFields() {
-        return Fields.each(
-                topics.entrySet(),
-                topic -> Fields.join(
-                        topic.getKey(), topic.getValue().id, Joiner.on(',').join(topic.getValue().offsets)));
-    }
-
-    static OutputEnds decode(Fields fields, int from) {
-        Map<String, Topic> topics = new HashMap<>();
-        for (Fields topic : fields.groupsFrom(from, 3)) {
-            topics.put(
-                    topic.text(0),
-                    new Topic(
-                            topic.text(1),
-                            topic.list(2).stream().map(Long::valueOf).toList()));
-        }
-        return new OutputEnds(Map.copyOf(topics));
     }
 }

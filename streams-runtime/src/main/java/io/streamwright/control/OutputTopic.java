@@ -13,13 +13,4 @@ public record OutputTopic(String id, boolean hasWindows, Optional<String> obstac
     public OutputTopic withId(String other) {
         return new OutputTopic(other, hasWindows, obstacle);
     }
-
-    String toLine() {
-        return Fields.join(id, hasWindows, obstacle.orElse(""));
-    }
-
-    static OutputTopic parse(Fields line) {
-        return new OutputTopic(
-                line.text(0), line.flag(1), Optional.of(line.textFrom(2)).filter(text -> !text.isEmpty()));
-    }
 }

@@ -1,18 +1,13 @@
 package io.streamwright.control;
 
-import com.google.common.base.Enums;
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.topology.RowKind;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -41,7 +36,6 @@ public record Partitioning(
         Set<String> laterStores,
         long retentionMs,
         boolean isDeclared) {
-    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public Partitioning {
         keyedBy = ImmutableSortedSet.copyOf(keyedBy);
@@ -80,50 +74,6 @@ public record Partitioning(
                 .mapToInt(rows -> rows.windowedInputs.getOrDefault(input, rows.windowBytes))
                 .min()
                 .orElse(0);
-    }
-
-    static Optional<Partitioning> parse(Map<String, String> fields) {
-        Optional<RowKind> declared = kindIn(fields, "role");
-        Optional<RowKind> kind = declared.or(() -> kindIn(fields, "rows"));
-        ImmutableSetMultimap.Builder<String, String> sizedBy = ImmutableSetMultimap.builder();
-        LIST.withKeyValueSeparator(':')
-                .split(fields.getOrDefault("sized.by", ""))
-                .forEach(
-                        (topic, sizes) -> sizedBy.putAll(topic, Splitter.on(' ').split(sizes)));
-        return kind.map(known -> new Partitioning(
-                known,
-                Enums.getIfPresent(Owner.class, fields.getOrDefault("rows.owner", ""))
-                        .or(Owner.UNKNOWN),
-                sizedBy.build(),
-                Set.copyOf(LIST.splitToList(fields.getOrDefault("keyed.by", ""))),
-                Integer.parseInt(fields.getOrDefault("unhashed.bytes", "0")),
-                Maps.transformValues(
-                        LIST.withKeyValueSeparator(':').split(fields.getOrDefault("windowed.inputs", "")),
-                        Integer::parseInt),
-                fields.getOrDefault("subscribers", ""),
-                Set.copyOf(LIST.splitToList(fields.getOrDefault("later.stores", ""))),
-                Long.parseLong(fields.getOrDefault("retention.ms", "0")),
-                declared.isPresent()));
-    }
-
-    private static Optional<RowKind> kindIn(Map<String, String> fields, String name) {
-        return Enums.getIfPresent(RowKind.class, fields.getOrDefault(name, "")).toJavaUtil();
-    }
-
-    /** Returns lines that each end with a line break. */
-    String toLines() {
-        return (isDeclared ? "role=" : "rows=") + kind + "\nrows.owner=" + owner
-                + "\nsized.by="
-                + Joiner.on(',')
-                        .withKeyValueSeparator(':')
-                        .join(Maps.transformValues(sizedBy.asMap(), sizes -> String.join(" ", sizes)))
-                + "\nkeyed.by=" + String.join(",", keyedBy) + "\nunhashed.bytes=" + windowBytes + "\nsubscribers="
-                + subscribers + "\nretention.ms=" + retentionMs + "\n"
-                + (windowedInputs.isEmpty()
-                        ? ""
-                        : "windowed.inputs="
-                                + Joiner.on(',').withKeyValueSeparator(':').join(windowedInputs) + "\n")
-                + (laterStores.isEmpty() ? "" : "later.stores=" + String.join(",", laterStores) + "\n");
     }
 
     Partitioning renamed(UnaryOperator<String> newName) {

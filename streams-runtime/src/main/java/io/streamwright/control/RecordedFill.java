@@ -3,7 +3,6 @@ package io.streamwright.control;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -27,44 +26,11 @@ public record RecordedFill(
         Map<TopicPartition, Long> toolOffsets,
         Set<String> earlier,
         Set<String> racing) {
-    /** No store can have this name. */
-    static final String NAME = "application fill";
-
-    private static final Note<Long> ID = Note.ofNumber("id");
-    private static final Note<Set<String>> TARGETS = Note.ofSet("targets");
-    private static final Note<Set<String>> CLEARED = Note.ofSet("cleared");
-    private static final Note<Set<String>> QUIET = Note.ofSet("quiet");
-    private static final Note<Map<TopicPartition, Long>> OUTDATED_BELOW = Note.ofOffsets("outdated.below");
-    private static final Note<String> TOPOLOGY = Note.ofText("topology");
-    private static final Note<Map<TopicPartition, Long>> TOOL_OFFSETS = Note.ofOffsets("tool.offsets");
-    private static final Note<Set<String>> EARLIER = Note.ofSet("earlier");
-    private static final Note<Set<String>> RACING = Note.ofSet("racing");
 
     /** Describes a fill that follows no other. */
     public RecordedFill(
             Fill fill, String topology, Map<String, Integer> inputs, Map<TopicPartition, Long> toolOffsets) {
         this(fill, topology, inputs, toolOffsets, Set.of(), Set.of());
-    }
-
-    static Optional<RecordedFill> in(Map<String, StateDescription> records) {
-        return Optional.ofNullable(records.get(NAME)).flatMap(RecordedFill::of);
-    }
-
-    private static Optional<RecordedFill> of(StateDescription entry) {
-        Notes notes = entry.notes();
-        return notes.get(ID)
-                .map(id -> new RecordedFill(
-                        new Fill(
-                                id,
-                                notes.get(TARGETS).orElse(Set.of()),
-                                notes.get(CLEARED).orElse(Set.of()),
-                                notes.get(QUIET).orElse(Set.of()),
-                                notes.get(OUTDATED_BELOW).orElse(Map.of())),
-                        entry.isCopy() ? "" : notes.get(TOPOLOGY).orElse(""),
-                        entry.inputs(),
-                        notes.get(TOOL_OFFSETS).orElse(Map.of()),
-                        notes.get(EARLIER).orElse(Set.of()),
-                        notes.get(RACING).orElse(Set.of())));
     }
 
     public RecordedFill inTransit(Set<String> earlierTargets, Set<String> racingTargets) {
@@ -95,20 +61,5 @@ public record RecordedFill(
     /** Returns the targets that may still lack rows which their outputs have. */
     public Set<String> quiet() {
         return Sets.union(fill.quiet(), racing);
-    }
-
-    StateDescription toRecord() {
-        StateDescription entry = StateDescription.ofNotes(
-                inputs,
-                Notes.NONE
-                        .with(ID, fill.id())
-                        .with(TARGETS, fill.targets())
-                        .with(CLEARED, fill.cleared())
-                        .with(QUIET, fill.quiet())
-                        .with(OUTDATED_BELOW, fill.outdatedBelow())
-                        .with(TOPOLOGY, topology)
-                        .with(TOOL_OFFSETS, toolOffsets));
-        StateDescription withEarlier = earlier.isEmpty() ? entry : entry.noting(EARLIER, earlier);
-        return racing.isEmpty() ? withEarlier : withEarlier.noting(RACING, racing);
     }
 }

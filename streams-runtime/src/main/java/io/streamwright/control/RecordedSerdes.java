@@ -1,16 +1,12 @@
 package io.streamwright.control;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import io.streamwright.topology.RowKind;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The part of a {@link StateDescription} that describes the store's serdes.
@@ -33,8 +29,6 @@ public record RecordedSerdes(
     public static final RecordedSerdes UNKNOWN =
             new RecordedSerdes(Map.of(), Map.of(), "", Map.of(), false, Optional.empty());
 
-    private static final String ENCODING = ".encoding";
-
     public RecordedSerdes {
         types = ImmutableSortedMap.copyOf(Maps.filterValues(types, type -> !type.isEmpty()));
         encodings = ImmutableSortedMap.copyOf(Maps.filterValues(encodings, mark -> !mark.isEmpty()));
@@ -54,19 +48,6 @@ public record RecordedSerdes(
         return side + (part.isEmpty() ? "" : "." + part) + ".type";
     }
 
-    static RecordedSerdes parse(Map<String, String> fields) {
-        Map<String, String> types = Maps.filterKeys(fields, name -> name.endsWith(".type"));
-        return new RecordedSerdes(
-                types,
-                Maps.asMap(types.keySet(), field -> fields.getOrDefault(field + ENCODING, "")),
-                fields.getOrDefault("key.serializer", ""),
-                Maps.transformValues(Maps.filterKeys(fields, name -> name.endsWith(".window.bytes")), Integer::valueOf),
-                Boolean.parseBoolean(fields.get("serdes.headers")),
-                Optional.ofNullable(fields.get("serdes.accepted"))
-                        .map(ids ->
-                                Set.copyOf(Splitter.on(',').omitEmptyStrings().splitToList(ids))));
-    }
-
     /** Returns the name of Kafka's serde; empty for any other. */
     public String type(String field) {
         return types.getOrDefault(field, "");
@@ -79,19 +60,6 @@ public record RecordedSerdes(
 
     public static String windowField(String part) {
         return "key" + (part.isEmpty() ? "" : "." + part) + ".window.bytes";
-    }
-
-    String toLines() {
-        return Stream.concat(types.entrySet().stream(), windowBytes.entrySet().stream())
-                        .map(type -> type.getKey() + "=" + type.getValue() + "\n")
-                        .collect(Collectors.joining())
-                + encodings.entrySet().stream()
-                        .map(mark -> mark.getKey() + ENCODING + "=" + mark.getValue() + "\n")
-                        .collect(Collectors.joining())
-                + (keySerializer.isEmpty() ? "" : "key.serializer=" + keySerializer + "\n")
-                + "serdes.headers=" + hasHeaders
-                + accepted.map(ids -> "\nserdes.accepted=" + String.join(",", new TreeSet<>(ids)))
-                        .orElse("");
     }
 
     RecordedSerdes withoutTypes(Predicate<String> fields) {

@@ -6,7 +6,6 @@ import io.streamwright.store.RowEdits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -81,29 +80,5 @@ public record RecordedState(
         return withEach(store -> store.copied(newName))
                 .withGraph(graph.map(known -> known.renamed(newName)))
                 .withFill(fill.map(running -> running.copied(newName)));
-    }
-
-    /** Reads the stored entries, in which the other parts have the form of descriptions. */
-    public static RecordedState ofEntries(Map<String, StateDescription> entries) {
-        Set<String> others = Set.of(RecordedFill.NAME, StateGaps.NAME, EditMarks.NAME);
-        return new RecordedState(
-                Maps.filterKeys(
-                        entries,
-                        key -> Keys.sectionOf(key) == Keys.Section.STORES
-                                && !others.contains(key)
-                                && !GraphPages.isPage(key)),
-                GraphPages.read(entries),
-                RecordedFill.in(entries),
-                StateGaps.in(entries),
-                EditMarks.in(entries));
-    }
-
-    public Map<String, StateDescription> toEntries() {
-        Map<String, StateDescription> entries = new TreeMap<>(descriptions);
-        graph.ifPresent(known -> entries.putAll(GraphPages.of(known)));
-        fill.ifPresent(running -> entries.put(RecordedFill.NAME, running.toRecord()));
-        gaps.addTo(entries);
-        edits.toRecord().ifPresent(marks -> entries.put(EditMarks.NAME, marks));
-        return entries;
     }
 }

@@ -1,10 +1,6 @@
 package io.streamwright.control;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
@@ -14,18 +10,12 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -33,8 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The topics of an application, as its deployment record lists them. Commands rely on this list, because ACLs filter every
  * list that the cluster gives.
- *
- * <p>Stored as lines of {@code name=value}. Settings are encoded as the query of a URL.
  *
  * @param internal the settings with which the application creates each internal topic; none if they are unknown
  * @param routable the inputs to which the application may write through a topic name extractor, if it has several. A shadow has their copies here
@@ -52,8 +40,6 @@ public record RecordedTopics(
         Map<String, String> common,
         boolean isComplete,
         boolean ignoresPartitioner) {
-    private static final String INTERNAL = "internal.";
-    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public RecordedTopics {
         internal = ImmutableSortedMap.copyOf(internal);
@@ -177,49 +163,5 @@ public record RecordedTopics(
 
     public RecordedTopics ignoringPartitioner(boolean ignores) {
         return new RecordedTopics(internal, inputs, outputs, routable, globals, common, isComplete, ignores);
-    }
-
-    public String toText() {
-        List<String> lines = new ArrayList<>(List.of(
-                "reads=" + String.join(",", inputs),
-                "writes=" + String.join(",", outputs),
-                "routable=" + String.join(",", routable),
-                "globals=" + String.join(",", globals),
-                "common=" + encode(common),
-                "complete=" + isComplete,
-                "ignores.partitioner=" + ignoresPartitioner));
-        internal.forEach((topic, settings) -> lines.add(INTERNAL + topic + "=" + encode(settings)));
-        return String.join("\n", lines);
-    }
-
-    public static RecordedTopics parse(String text) {
-        Map<String, String> fields = Splitter.on('\n')
-                .withKeyValueSeparator(Splitter.on('=').limit(2))
-                .split(text);
-        Function<String, Set<String>> list = name -> ImmutableSet.copyOf(LIST.split(fields.getOrDefault(name, "")));
-        Map<String, Map<String, String>> internal = new HashMap<>();
-        Maps.filterKeys(fields, name -> name.startsWith(INTERNAL))
-                .forEach((name, settings) -> internal.put(name.substring(INTERNAL.length()), decode(settings)));
-        return new RecordedTopics(
-                internal,
-                list.apply("reads"),
-                list.apply("writes"),
-                list.apply("routable"),
-                list.apply("globals"),
-                decode(fields.getOrDefault("common", "")),
-                Boolean.parseBoolean(fields.get("complete")),
-                Boolean.parseBoolean(fields.getOrDefault("ignores.partitioner", "true")));
-    }
-
-    private static String encode(Map<String, String> settings) {
-        return Joiner.on('&')
-                .withKeyValueSeparator('=')
-                .join(Maps.transformValues(new TreeMap<>(settings), value -> URLEncoder.encode(value, UTF_8)));
-    }
-
-    private static Map<String, String> decode(String text) {
-        return Map.copyOf(Maps.transformValues(
-                Splitter.on('&').omitEmptyStrings().withKeyValueSeparator('=').split(text),
-                value -> URLDecoder.decode(value, UTF_8)));
     }
 }

@@ -1,7 +1,6 @@
 package io.streamwright.control;
 
 import com.google.common.collect.ImmutableMap;
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -20,8 +19,6 @@ public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean rep
 
     /** That of a rescale, after which only the offsets of internal topics start over. */
     public static final Rewind NOTHING = new Rewind(NO_ENTRY, Map.of(), false);
-
-    static final String KIND = "rewind";
 
     public Rewind {
         ranges = ImmutableMap.copyOf(ranges);
@@ -44,23 +41,5 @@ public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean rep
         return backTo < position
                 || ranges.keySet().stream()
                         .anyMatch(partition -> partition.topic().equals(topic));
-    }
-
-    @Override
-    public String value() {
-        return Fields.join(KIND, backTo, repeatsInternal)
-                + Fields.each(ranges.entrySet(), range -> fieldsOf(range.getKey(), range.getValue()));
-    }
-
-    private static String fieldsOf(TopicPartition partition, Range range) {
-        return Fields.join(partition.topic(), partition.partition(), range.topicId, range.startOffset, range.endOffset);
-    }
-
-    static Rewind decode(Fields fields) {
-        Map<TopicPartition, Range> ranges = new HashMap<>();
-        for (Fields range : fields.groupsFrom(3, 5)) {
-            ranges.put(range.partition(0), new Range(range.text(2), range.number(3), range.number(4)));
-        }
-        return new Rewind(fields.number(1), ranges, fields.flag(2));
     }
 }

@@ -1,7 +1,5 @@
 package io.streamwright.control;
 
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
@@ -9,9 +7,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreRole;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The description of a store or an internal topic that is saved in the application's deployment topic, so that later starts can detect
- * incompatible changes. Entries that are saved and reset with the state have this form too, with only {@link Notes}.
- *
- * <p>Stored as UTF-8 lines of {@code name=value}. Unknown names are ignored, so later versions can add some.
+ * incompatible changes.
  *
  * @param shape the kind of store, with its window definition
  * @param topic the changelog or source topic from which it is restored; empty if logging is disabled
@@ -34,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  *     another cluster, where {@code topicId} does not apply
  * @param inputs the partition count of each topic that the store's tasks read
  * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
- * @param outputs the topics without generated names that its operators' results reach; empty in the records of earlier releases
- * @param partitioning empty in the records of earlier releases
+ * @param outputs the topics without generated names that its operators' results reach; may lack some if there is no partitioning
+ * @param partitioning empty if it is not known
  * @param grown the inputs that were rescaled, whose older records are no longer in the partitions of their keys; true for one whose
  *     keys the rows have followed by the default partitioner
- * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
+ * @param emitsOnClose whether its windows are emitted only when they close; false if that is not known
  * @param notes what the checks of later starts and of commands need beyond that
  * @param isOrphaned whether the application has since run without the store
  */
@@ -58,9 +52,7 @@ public record StateDescription(
         boolean isOrphaned) {
     private static final String REPARTITION = "repartition topic";
     private static final String CHANGELOG = "changelog topic";
-    private static final String ORIGINAL = "original";
     private static final String EDITS = "forwarded edits";
-    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public StateDescription {
         inputs = ImmutableSortedMap.copyOf(inputs);
@@ -69,9 +61,7 @@ public record StateDescription(
         grown = ImmutableSortedMap.copyOf(grown);
     }
 
-    /**
-     * Describes a repartition topic, or the changelog of a custom store. Earlier releases take it for an orphaned store.
-     */
+    /** Describes a repartition topic, or the changelog of a custom store. */
     public static StateDescription ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
         return isInput
                 ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()), Optional.of(partitioning))
@@ -83,32 +73,9 @@ public record StateDescription(
         return "topic " + topic.substring(applicationId.length() + 1);
     }
 
-    /** Describes a repartition topic of which an earlier release kept no record. */
+    /** Describes a repartition topic that is not on record. */
     public static StateDescription ofUnrecordedTopic() {
         return withoutOperator(REPARTITION, "", Map.of(), Optional.empty());
-    }
-
-    /** Returns an entry with notes about the tasks of some inputs. Earlier releases take it for an orphaned topic, and remove it. */
-    static StateDescription ofNotes(Map<String, Integer> inputs, Notes notes) {
-        return new StateDescription(
-                CHANGELOG,
-                "",
-                "",
-                ORIGINAL,
-                inputs,
-                inputs.keySet(),
-                Set.of(),
-                RecordedSerdes.UNKNOWN,
-                Optional.empty(),
-                Map.of(),
-                false,
-                notes,
-                true);
-    }
-
-    /** Returns whether an entry {@linkplain #ofNotes of notes} comes from a savepoint. */
-    boolean isCopy() {
-        return !writtenTo.equals(ORIGINAL);
     }
 
     /** Describes a key-value store that no topology has used yet. */
@@ -116,17 +83,14 @@ public record StateDescription(
         return withoutOperator(StoreRole.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
     }
 
-    /**
-     * Describes a store of {@link io.streamwright.store.RowEdits}. Earlier releases take it for the buffer of a removed {@code suppress}, and
-     * refuse to start while it has rows.
-     */
+    /** Describes a store of {@link io.streamwright.store.RowEdits}. */
     public static StateDescription ofEdits(String changelog) {
         return withoutOperator(
                 EDITS,
                 changelog,
                 Map.of(),
                 Optional.of(new Partitioning(
-                        RowKind.SUPPRESSED,
+                        RowKind.TABLE,
                         Partitioning.Owner.UNKNOWN,
                         ImmutableSetMultimap.of(),
                         Set.of(),
@@ -156,68 +120,6 @@ public record StateDescription(
                 false);
     }
 
-    /**
-     * Parses a stored record.
-     *
-     * @throws IllegalArgumentException if it is malformed
-     */
-    public static StateDescription fromBytes(byte[] bytes) {
-        Map<String, String> fields = fieldsOf(new String(bytes, StandardCharsets.UTF_8));
-        return new StateDescription(
-                required(fields, "shape"),
-                required(fields, "topic"),
-                required(fields, "topic.id"),
-                required(fields, "written.to"),
-                Maps.transformValues(
-                        LIST.withKeyValueSeparator(':').split(required(fields, "inputs")), Integer::valueOf),
-                Set.copyOf(LIST.splitToList(required(fields, "sources"))),
-                Set.copyOf(LIST.splitToList(fields.getOrDefault("outputs", ""))),
-                RecordedSerdes.parse(fields),
-                Partitioning.parse(fields),
-                Maps.transformValues(
-                        LIST.withKeyValueSeparator(':').split(fields.getOrDefault("grown", "")), Boolean::valueOf),
-                Boolean.parseBoolean(fields.get("emits.on.close")),
-                Notes.parse(fields),
-                Boolean.parseBoolean(required(fields, "orphaned")));
-    }
-
-    private static Map<String, String> fieldsOf(String text) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        for (String line : text.split("\n", -1)) {
-            int equals = line.indexOf('=');
-            if (equals < 0 || fields.put(line.substring(0, equals), line.substring(equals + 1)) != null) {
-                throw new IllegalArgumentException("line '" + line + "' is no field, or repeats one");
-            }
-        }
-        return fields;
-    }
-
-    private static String required(Map<String, String> fields, String name) {
-        String value = fields.get(name);
-        if (value == null) {
-            throw new IllegalArgumentException("field " + name + " is missing");
-        }
-        return value;
-    }
-
-    public byte[] toBytes() {
-        return String.join(
-                        "\n",
-                        "shape=" + shape,
-                        "topic=" + topic,
-                        "topic.id=" + topicId,
-                        "written.to=" + writtenTo,
-                        "inputs=" + Joiner.on(',').withKeyValueSeparator(':').join(inputs),
-                        "sources=" + String.join(",", sources),
-                        "outputs=" + String.join(",", outputs),
-                        serdes.toLines(),
-                        partitioning.map(Partitioning::toLines).orElse("") + "grown="
-                                + Joiner.on(',').withKeyValueSeparator(':').join(grown),
-                        "emits.on.close=" + emitsOnClose,
-                        notes.toLines() + "orphaned=" + isOrphaned)
-                .getBytes(StandardCharsets.UTF_8);
-    }
-
     public boolean isStore() {
         return !shape.equals(REPARTITION) && !shape.equals(CHANGELOG) && !holdsEdits();
     }
@@ -240,7 +142,7 @@ public record StateDescription(
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
-    public <T> StateDescription noting(Note<T> note, T value) {
+    public StateDescription noting(UnaryOperator<Notes> change) {
         return new StateDescription(
                 shape,
                 topic,
@@ -253,13 +155,8 @@ public record StateDescription(
                 partitioning,
                 grown,
                 emitsOnClose,
-                notes.with(note, value),
+                change.apply(notes),
                 isOrphaned);
-    }
-
-    /** Returns this record with another's value of a note, if that has one. */
-    public <T> StateDescription keeping(Note<T> note, StateDescription other) {
-        return other.notes.get(note).map(value -> noting(note, value)).orElse(this);
     }
 
     public StateDescription orphaned() {

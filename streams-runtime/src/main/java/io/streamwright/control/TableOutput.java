@@ -74,30 +74,6 @@ public record TableOutput(
         return new TableOutput(others, buffers, steps, operators, keyFormat, obstacle, isWritten, isOutdated);
     }
 
-    String toLine() {
-        return Fields.join(
-                String.join(",", stores),
-                String.join(",", buffers),
-                String.join(",", steps),
-                operators,
-                obstacle.map(Obstacle::name).orElse(""),
-                isWritten,
-                isOutdated,
-                keyFormat);
-    }
-
-    static TableOutput parse(Fields line) {
-        return new TableOutput(
-                Set.copyOf(line.list(0)),
-                Set.copyOf(line.list(1)),
-                line.list(2),
-                line.text(3),
-                line.textFrom(7),
-                line.list(4).stream().findAny().map(Obstacle::valueOf),
-                line.flag(5),
-                line.flag(6));
-    }
-
     /** Why an output gets no corrections. The names of the constants are stored. */
     public enum Obstacle {
         DATABASE("it belongs to a database sink"),

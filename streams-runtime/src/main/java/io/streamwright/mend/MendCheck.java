@@ -30,6 +30,11 @@ record MendCheck(ApplicationLog application, StreamsConfig settings, Set<String>
         KnownIds.require(application, settings.bootstrapServers(), "mended");
         application.requireNoSwitch();
         DeploymentImage image = application.requireWholeState();
+        if (image.awaitsConversion()) {
+            check.refuse(
+                    "topic " + deploymentTopic + " is not in the present format. Start the upgraded application first");
+            check.conclude();
+        }
         OutputTopic topic = image.deployment().outputTopics().get(output);
         if (topic != null && topic.obstacle().isPresent()) {
             check.refuse("output " + output + " cannot be mended: "

@@ -4,7 +4,6 @@ import com.google.common.base.Splitter;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.deploy.ReplayPlacement;
-import io.streamwright.change.input.InputReaders;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
@@ -27,7 +26,6 @@ final class LaterChanges {
     private final ReplayPlacement placement;
     private final EditMarks edits;
     private final Builds builds;
-    private final boolean isOfEarlierRelease;
 
     LaterChanges(String applicationId, History history, ReplayPlacement placement) {
         RecordedState state = history.image().deployment().state();
@@ -36,7 +34,6 @@ final class LaterChanges {
         this.applicationId = applicationId;
         this.edits = state.edits();
         this.builds = new Builds(state.descriptions());
-        this.isOfEarlierRelease = InputReaders.areOfEarlierRelease(state.descriptions());
     }
 
     /** Returns why an edit keeps a record from being queued. */
@@ -125,7 +122,7 @@ final class LaterChanges {
         // The history notes a rescale like a reset that reads nothing again.
         boolean mayBeReset = history.isUndone(position, rewind -> rewind.backTo() == Rewind.NO_ENTRY);
         boolean isRestored = history.isUndone(position, rewind -> rewind.backTo() != Rewind.NO_ENTRY);
-        boolean isUnnoted = isOfEarlierRelease || edits.hasEarlierReleaseRun(deadLetter.lastEdit());
+        boolean isUnnoted = edits.mayLackMarks(deadLetter.lastEdit());
         if (isRestored && (mayBeReset || isUnnoted)) {
             warnings.add(
                     "a savepoint was restored since records of topic "

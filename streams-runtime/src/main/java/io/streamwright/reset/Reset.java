@@ -210,7 +210,11 @@ final class Reset {
                 .withEach(store -> FormerInputs.keptByReset(store, nowMs))
                 .withFill(before.fill().map(RecordedFill::withoutProgress));
         // A switch would take a shadow's marks for proof that the edits are still there.
-        return before.withState(isOfShadow() ? state.withEdits(EditMarks.NONE) : state)
+        return before.withState(
+                        isOfShadow()
+                                ? state.withEdits(
+                                        EditMarks.of(Map.of(), state.edits().isIncomplete()))
+                                : state)
                 .withIdsFor(topics, Set.of())
                 .withCorrections(Entry.Corrections.NONE)
                 .withOutdatedOutputs(before.outputNames())

@@ -13,9 +13,12 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.change.replay.ReplayTopic;
+import io.streamwright.control.DeploymentCodec;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
+import io.streamwright.migration.OlderEntries;
+import io.streamwright.migration.OlderState;
 import io.streamwright.store.RowEdits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +43,7 @@ import org.apache.kafka.common.Uuid;
  * declaration, and the CRC-32C of all that (4). A collection follows its size (4), and a text its length in UTF-8 (4).
  *
  * @param omissions describes the state that is not in the savepoint
- * @param recorded the files of release d1334c59 end before it, and that release ignores it
+ * @param recorded the files of release d1334c59 end before it
  * @param sourceRows the {@link SourceRows} of each partition, by store. Left out if there are none
  */
 record Manifest(
@@ -62,8 +65,10 @@ record Manifest(
 
     private static final byte[] MAGIC = "streamwright-savepoint\n".getBytes(UTF_8);
 
-    /** Format 2 has added {@link SavedEdits}, and format 3 {@link SourceRows}. All have the same layout. */
-    private static final int FORMAT = 3;
+    /** Format 2 has added {@link SavedEdits}, and format 3 {@link SourceRows}. Format 4 has the state and the list of topics in the {@link DeploymentCodec}. */
+    private static final int FORMAT = 4;
+
+    private static final int WITH_CODEC = 4;
 
     Manifest {
 
@@ -160,7 +165,7 @@ record Manifest(
         out.writeInt(FORMAT);
         writeText(out, applicationId);
         out.writeLong(createdMs);
-        writeMap(out, Maps.transformValues(state.toEntries(), store -> new String(store.toBytes(), UTF_8)));
+        writeText(out, DeploymentCodec.encode(state, RecordedState.class));
         out.writeInt(topics.size());
         for (SavedTopic topic : topics) {
             writeTopic(out, topic);
@@ -169,7 +174,7 @@ record Manifest(
         for (String omission : omissions) {
             writeText(out, omission);
         }
-        writeText(out, recorded.toText());
+        writeText(out, DeploymentCodec.encode(recorded, RecordedTopics.class));
         if (!sourceRows.isEmpty()) {
             out.writeInt(sourceRows.size());
             sourceRows.forEach((store, files) -> {
@@ -235,8 +240,9 @@ record Manifest(
             }
             String applicationId = readText(in);
             long createdMs = in.getLong();
-            RecordedState state = RecordedState.ofEntries(
-                    Maps.transformValues(readMap(in), text -> StateDescription.fromBytes(text.getBytes(UTF_8))));
+            RecordedState state = format >= WITH_CODEC
+                    ? DeploymentCodec.decode(readText(in), RecordedState.class)
+                    : OlderState.read(readMap(in));
             return new Manifest(
                     applicationId,
                     createdMs,
@@ -244,7 +250,7 @@ record Manifest(
                     readList(in, Manifest::readTopic),
                     readList(in, FieldBytes::readText),
                     in.remaining() > Integer.BYTES
-                            ? RecordedTopics.parse(readText(in))
+                            ? readTopics(readText(in), format)
                             : RecordedTopics.derivedFrom(state.descriptions().values()),
                     in.remaining() > Integer.BYTES
                             ? ImmutableMap.copyOf(readList(
@@ -253,6 +259,10 @@ record Manifest(
         } catch (IOException e) {
             throw new SavepointException("cannot read " + file + " (" + e + "). Check its permissions", e);
         }
+    }
+
+    private static RecordedTopics readTopics(String text, int format) {
+        return format >= WITH_CODEC ? DeploymentCodec.decode(text, RecordedTopics.class) : OlderEntries.topics(text);
     }
 
     private static SavedTopic readTopic(ByteBuffer in) {

@@ -9,11 +9,12 @@ import io.streamwright.change.command.Preflight;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputLoss;
 import io.streamwright.change.input.InputReaders;
-import io.streamwright.change.input.PresentValue;
+import io.streamwright.change.input.PresentValues;
 import io.streamwright.change.input.RetainedInput;
 import io.streamwright.change.shadow.ShadowRecord;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.InputUse;
+import io.streamwright.control.PresentValue;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
 import io.streamwright.task.input.LossMark;
@@ -204,7 +205,9 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
     /** Asks if a store depends on something that is read at its present value, unless that is known to be unchanged. */
     private void askAboutPresentValues(Preflight check) {
         for (PresentValue value : PresentValue.values()) {
-            Set<String> stores = Sets.union(value.storesIn(own.descriptions()), value.storesIn(theirs.descriptions()));
+            Set<String> stores = Sets.union(
+                    PresentValues.storesOn(value, own.descriptions()),
+                    PresentValues.storesOn(value, theirs.descriptions()));
             if (!stores.isEmpty()) {
                 check.ask(
                         "present-values", // nothing avoids it, so its answer must cover no other question

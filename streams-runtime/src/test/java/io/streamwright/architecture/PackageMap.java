@@ -59,7 +59,7 @@ final class PackageMap {
             task.fault    : PUBLIC topology loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             control       : . errors topology loop log store rows assign
-            migration     : topology log rows assign control sink
+            migration     : . topology log rows assign control sink
             control.topic : . errors topology loop log assign control migration
             change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
             change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph task.rollback control control.topic

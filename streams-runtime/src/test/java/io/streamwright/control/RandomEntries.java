@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
 import io.streamwright.topology.RowKind;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopicRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +33,14 @@ public final class RandomEntries {
     }
 
     public Entry next() {
-        return switch (random.nextInt(22)) {
-            case 0 -> new Entry.Store(name(), store());
-            case 1 -> new Entry.Store(RecordedFill.NAME, fill().toRecord());
+        return switch (random.nextInt(24)) {
+            case 0 -> new Entry.State(name(), store());
+            case 1 -> new Entry.Filling(fill());
             case 2 -> new Entry.Topics(topics());
             case 3 -> new Entry.Mark(new RepairMark(oneOf(List.of(RepairMark.Command.values())), number()));
-            case 4 -> new Entry.FormerLedger(maybe(this::topicId));
-            case 5 -> new Entry.TopicId(name(), random.nextLong());
-            case 6 -> new Entry.Witness();
+            case 4 -> new Entry.Inherited(maybe(this::topicId), flag());
+            case 5 -> new Entry.TopicId(name(), new Uuid(number(), number()));
+            case 6 -> new Entry.Gaps(new StateGaps(names(), names()));
             case 7 -> new Entry.Pause(oneOf(List.of(Requests.Stage.values())), number());
             case 8 -> new Entry.Drain(random.nextLong(), offsets(), names(), maybe(this::cut));
             case 9 -> new Entry.Resume();
@@ -46,14 +48,9 @@ public final class RandomEntries {
             case 11 -> new Entry.Retirement(name(), names());
             case 12 ->
                 new Entry.Removal(oneOf(List.of(
-                        name(),
-                        RecordedFill.NAME,
-                        Keys.TOPICS,
-                        Keys.MARK,
-                        Keys.LEDGER,
-                        Keys.WITNESS,
-                        Keys.ID_PREFIX + name())));
-            case 13 -> new Entry.Blank(oneOf(List.of(Keys.TOPICS, Keys.MARK, Keys.LEDGER)), name());
+                        Keys.STATE_PREFIX + name(), Keys.FILL, Keys.TOPICS, Keys.MARK, Keys.ID_PREFIX + name())));
+            case 13 -> new Entry.Edits(EditMarks.of(byName(() -> byName(this::number)), flag()));
+            case 18 -> new Entry.GraphPage(count(), count(), random.nextLong(), graph());
             case 14 ->
                 new Entry.Outputs(byName(() -> new TableOutput(
                         names(),
@@ -98,14 +95,29 @@ public final class RandomEntries {
             case 6 -> new Event.Ledger(topicId());
             case 7 -> new Event.Replays();
             case 8 -> new Event.Gap();
-            case 9 -> new Event.Former(number(), number(), event().value());
+            case 9 -> new Event.Former(number(), number(), event());
             case 10 -> new Event.Imported(number());
             case 11 -> new Event.Resetting(some(this::topicId));
-            default -> new Event.Unreadable("future " + name(), Optional.empty());
+            default -> new Event.Unreadable(name(), Optional.empty());
         };
     }
 
-    RecordedFill fill() {
+    private OperatorGraph graph() {
+        return new OperatorGraph(
+                some(() -> new OperatorGraph.Node(
+                        text(),
+                        oneOf(List.of(OperatorGraph.Kind.values())),
+                        name(),
+                        some(this::text),
+                        names(),
+                        some(() -> new TopicRef(name(), flag())),
+                        name())),
+                some(() -> new OperatorGraph.Table(
+                        text(), oneOf(List.of(TableOperator.Kind.values())), some(this::text), maybe(this::name))),
+                names());
+    }
+
+    private RecordedFill fill() {
         return new RecordedFill(
                 new Fill(number(), names(), names(), names(), offsets()),
                 name(),
@@ -135,7 +147,19 @@ public final class RandomEntries {
                 maybe(this::partitioning),
                 byName(this::flag),
                 flag(),
-                Notes.NONE.with(Note.ofSet(name()), names()).with(Note.ofNumbersByName(name()), byName(this::number)),
+                new Notes(
+                        maybe(() -> byName(() -> oneOf(List.of(InputUse.values())))),
+                        byName(() -> new Uuid(number(), number())),
+                        byName(this::number),
+                        maybe(this::number),
+                        Set.copyOf(some(() -> oneOf(List.of(PresentValue.values())))),
+                        maybe(this::number),
+                        names(),
+                        maybe(() -> byName(this::number)),
+                        maybe(() -> new RecordedOperator(
+                                maybe(this::name),
+                                maybe(() -> new Derivation(name(), names(), maybe(() -> some(this::name)))),
+                                flag()))),
                 flag());
     }
 
@@ -192,7 +216,8 @@ public final class RandomEntries {
 
     /** Returns a text with the separators of all formats. */
     public String text() {
-        return String.join("", some(() -> oneOf(List.of(" ", "\n", ",", ":", "=", "&", "%", "+", "é", "7"))));
+        return String.join(
+                "", some(() -> oneOf(List.of(" ", "\n", ",", ":", "=", "&", "%", "+", "é", "7", "\"", "\\", "}"))));
     }
 
     private String topicId() {

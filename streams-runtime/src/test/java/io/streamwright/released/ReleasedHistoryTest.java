@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
-import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
@@ -83,7 +82,7 @@ class ReleasedHistoryTest {
         assertThat(statuses()).isEqualTo(before).containsExactlyInAnyOrder(VOID, REPLAYED, REPLAYED, WAITING, WAITING);
         assertThat(countReplayable()).isEqualTo(2);
         assertThat(entries())
-                .filteredOn(entry -> entry.matches("former .* rewind .*"))
+                .filteredOn(entry -> entry.contains("Former") && entry.contains("Rewind"))
                 .hasSize(1);
         assertThat(LedgerTopic.endOffset(log.topics(), ID)).isEqualTo(ledgerEnd);
     }
@@ -138,13 +137,10 @@ class ReleasedHistoryTest {
     }
 
     @Test
-    void releaseStartsAfterAReset_itsDeadLettersAreNotTakenForVoid() {
+    void releaseHasStartedAfterALaterOnesReset_itsDeadLettersAreNotTakenForVoid() {
+        // Release c84da666 has begun the history, and the start has removed its witness.
+        write(DeploymentTopic.partitionOf(ID), "application history 1", "begin ".getBytes(UTF_8));
         reset();
-        // A start removes every entry that it can read as the description of an unused store.
-        assertThat(entries())
-                .allSatisfy(entry -> assertThatThrownBy(() -> StateDescription.fromBytes(entry.getBytes(UTF_8)))
-                        .isInstanceOf(IllegalArgumentException.class));
-        write(DeploymentTopic.partitionOf(ID), "application history witness", null);
 
         write(
                 new TopicPartition("dead", 0),
@@ -210,7 +206,7 @@ class ReleasedHistoryTest {
         CommittedScan.scan(
                 log, DeploymentTopic.partitionOf(ID), DeploymentTopic.highWatermark(log.topics(), ID), all::add);
         return all.stream()
-                .filter(entry -> new String(entry.key(), UTF_8).matches("application history (?!witness$).*"))
+                .filter(entry -> new String(entry.key(), UTF_8).startsWith("/history/"))
                 .map(entry -> new String(entry.value(), UTF_8))
                 .toList();
     }

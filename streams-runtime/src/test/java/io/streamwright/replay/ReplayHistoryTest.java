@@ -454,9 +454,7 @@ final class ReplayHistoryTest {
         if (harness.log().topics().names().contains(LEDGER)) {
             rewrite(LEDGER, record -> new String(record.value(), UTF_8).startsWith("copy") ? new byte[0] : null);
         }
-        rewrite(
-                HISTORY,
-                entry -> new String(entry.key(), UTF_8).startsWith("application history") ? null : entry.value());
+        rewrite(HISTORY, entry -> new String(entry.key(), UTF_8).startsWith("/history/") ? null : entry.value());
     }
 
     /** Recreates a topic with other values, and without the records that get null. */

@@ -9,10 +9,12 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.client.KeyPartitioner;
+import io.streamwright.loop.Clock;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -78,14 +80,9 @@ final class PartitionerSettingsTest {
     @Test
     void stateOfAReleaseThatIgnoredTheClass_keepsItsPartitions_untilTheChangeIsAccepted() throws Exception {
         harness.runToEnd(counts());
-        String key = "application topics";
-        String recorded = new DeploymentTopic(harness.log(), "app")
-                .read()
-                .deployment()
-                .others()
-                .get(key)
-                .value();
-        harness.write(DeploymentTopic.nameFor("app"), key, recorded.replace("\nignores.partitioner=false", ""));
+        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
+                .update(recorded ->
+                        recorded.withTopics(recorded.topics().orElseThrow().ignoringPartitioner(true)));
         harness.runToEnd(counts()); // a run without the setting does not move the rows
 
         for (int run = 0; run < 2; run++) {

@@ -534,12 +534,13 @@ final class SecuredKafkaTest {
         assertThat(harness.read(DeploymentTopic.nameFor(ID)))
                 .map(record -> record.substring(0, record.indexOf('=')))
                 .containsExactlyInAnyOrder(
-                        "application graph 0",
-                        "application output topics",
-                        "application outputs",
-                        "application topics",
-                        "counted",
-                        "topic grouped-repartition");
+                        "application history drain",
+                        "/record/graph/0",
+                        "/record/output-topics",
+                        "/record/outputs",
+                        "/record/topics",
+                        "/record/state/counted",
+                        "/record/state/topic grouped-repartition");
     }
 
     @Test

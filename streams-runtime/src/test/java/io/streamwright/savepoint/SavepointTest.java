@@ -348,8 +348,8 @@ final class SavepointTest {
             Files.write(file, whole);
         }
 
-        Files.writeString(saved.resolve("manifest"), "streamwright-savepoint\n\0\0\0\4 and more");
-        assertThatThrownBy(() -> Savepoint.open(saved)).hasMessageContaining("savepoint format 4");
+        Files.writeString(saved.resolve("manifest"), "streamwright-savepoint\n\0\0\0\5 and more");
+        assertThatThrownBy(() -> Savepoint.open(saved)).hasMessageContaining("savepoint format 5");
     }
 
     /** The sink commits the second batch, but its task never learns that, and the third stays unwritten. */

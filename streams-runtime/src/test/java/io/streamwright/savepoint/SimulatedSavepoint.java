@@ -2,17 +2,14 @@ package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.CommandTime;
-import io.streamwright.control.RecordedState;
-import io.streamwright.control.StateDescription;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.migration.RecordedKinds;
 import io.streamwright.topology.RowKind;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Creates a savepoint on a manual clock. */
@@ -27,17 +24,7 @@ public final class SimulatedSavepoint {
     public static Savepoint ofEarlierRelease(Savepoint savepoint) {
         return new Savepoint(
                 savepoint.directory(),
-                savepoint.manifest.withSourceRows(Map.of()).with(ofEarlierRelease(savepoint.manifest.state())));
-    }
-
-    public static RecordedState ofEarlierRelease(RecordedState state) {
-        return state.withEach(SimulatedSavepoint::ofEarlierRelease).withGraph(Optional.empty());
-    }
-
-    public static StateDescription ofEarlierRelease(StateDescription store) {
-        String lines = new String(store.toBytes(), StandardCharsets.UTF_8)
-                .replaceAll("note.(needs|surroundings|methods|input.ids|former.input|graph\\.\\w+)=.*\n", "");
-        return StateDescription.fromBytes(lines.getBytes(StandardCharsets.UTF_8));
+                savepoint.manifest.withSourceRows(Map.of()).with(EarlierState.of(savepoint.manifest.state())));
     }
 
     /** Returns the kinds of the stores that have rows in a savepoint. */

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Preconditions;
-import com.google.common.collect.Maps;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.change.input.FormerInputs;
+import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
@@ -180,7 +181,9 @@ final class FormerInputsTest extends SwitchFixture {
         assertThat(FormerInputs.adoptedBeyond(stores, stores)).isEmpty();
 
         assertThat(FormerInputs.adoptedBeyond(
-                        stores, Maps.transformValues(stores, SimulatedSavepoint::ofEarlierRelease)))
+                        stores,
+                        EarlierState.of(RecordedState.EMPTY.withDescriptions(stores))
+                                .descriptions()))
                 .containsExactly("sums");
     }
 

@@ -152,6 +152,21 @@ public record ApplicationLog(String id, EngineLog log, boolean mayBeRetired) imp
         }
     }
 
+    /** Runs a transaction that includes the {@linkplain DeploymentImage#conversion conversion}, for a command that does not hold the group. */
+    void converting(DeploymentImage image, Runnable transaction) {
+        if (!image.awaitsConversion()) {
+            transaction.run();
+            return;
+        }
+        try (GroupMembership membership = joinIfStopped()) {
+            if (membership == null && log.topics().hasMembers(id)) {
+                throw new InvalidConfigurationException(deploymentTopic().explainPendingConversion());
+            }
+            transaction.run();
+            awaitTransactions(Set.of(DeploymentTopic.nameFor(id))); // or the next reader would convert it again
+        }
+    }
+
     /** Returns whether an instance or another command is in the group. */
     public boolean isRunning() {
         try {

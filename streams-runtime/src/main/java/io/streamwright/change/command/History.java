@@ -8,7 +8,6 @@ import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.change.replay.ReplayTopic;
-import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
 import io.streamwright.control.Events;
 import io.streamwright.control.GrownInput;
@@ -235,7 +234,7 @@ public final class History {
         boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
                 || (position == LedgerTopic.HIDDEN && ledger.endOffset() > 0);
         // Release 43e9629b names only an offset of the ledger, which has stood still since the import.
-        boolean mayBeLater = !image.hasWitness()
+        boolean mayBeLater = image.inherited().hasUnorderedLetters()
                 && headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
                 && !headers.text(DeadLetterHeaders.APPLICATION).isEmpty()
                 && Math.max(0, position) >= ledger.endOffset();
@@ -362,7 +361,7 @@ public final class History {
     /** Notes that topic before a replay writes to it, in a transaction of its own. */
     public void noteReplays(TransactionalWriter writer, Map<String, String> common) {
         if (!hasReplays()) {
-            commit(writer, common, new Event.Replays());
+            application.converting(image, () -> commit(writer, common, new Event.Replays()));
         }
     }
 
@@ -376,9 +375,9 @@ public final class History {
 
     /** Begins what a command appends. */
     void appendUnwritten(TransactionalWriter writer) {
+        application.deploymentTopic().append(writer, image.conversion());
         if (begin == Rewind.NO_ENTRY) {
             append(writer, new Event.Begin(application.topicId(topic())));
-            application.deploymentTopic().append(writer, List.of(new Entry.Witness()));
         }
         unwritten.forEach(event -> append(writer, event));
     }

@@ -10,6 +10,7 @@ import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.migration.LedgerTopic;
+import io.streamwright.migration.OlderEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -45,7 +46,7 @@ final class LedgerImport {
         boolean exists = !application.partitionsOf(Set.of(ledger.topic())).isEmpty();
         String presentId = exists ? application.topicId(ledger.topic()) : "";
         Optional<String> expectedId =
-                importedEnd.isPresent() ? known.ledgerId() : image.deployment().formerLedgerId();
+                importedEnd.isPresent() ? known.ledgerId() : image.inherited().ledgerId();
         boolean isInOrder = scan(application, presentEnd, new Event.Ledger(presentId), present);
         if (importedEnd.isEmpty()) {
             unwritten.add(new Event.Imported(presentEnd));
@@ -65,7 +66,7 @@ final class LedgerImport {
         return CommittedScan.scan(application.log(), LedgerTopic.of(application.id()), presentEnd, record -> {
             long position = record.offset() < importedEnd.orElse(Rewind.NO_ENTRY) ? record.offset() : present;
             firstPositionsByTimeMs.merge(record.timestamp(), position, Math::min);
-            Optional<Event.Former> event = Event.Former.inLedger(record);
+            Optional<Event.Former> event = OlderEvents.inLedger(record);
             if (event.isEmpty() && lacksIdentity && !unwritten.contains(identity)) {
                 unwritten.add(identity);
             }

@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Splitter;
 import com.google.common.hash.HashCode;
-import io.streamwright.control.Event;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.migration.LedgerTopic;
+import io.streamwright.migration.OlderEvents;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -68,7 +68,7 @@ public final class ReplayLedger {
     }
 
     private Optional<Copy> copyIn(LogRecord entry) {
-        if (Event.Former.inLedger(entry).isPresent()) {
+        if (OlderEvents.inLedger(entry).isPresent()) {
             return Optional.empty();
         }
         List<String> fields =

@@ -3,6 +3,7 @@ package io.streamwright.change.command;
 import com.google.common.collect.Maps;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Requests;
+import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.log.client.TransactionalWriter;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,6 +34,7 @@ public final class RunningInstances implements AutoCloseable {
     private final Map<String, String> topicSettings;
 
     private @Nullable TransactionalWriter writer;
+    private boolean isConverted;
 
     /**
      * Creates a link that has sent nothing.
@@ -70,11 +72,24 @@ public final class RunningInstances implements AutoCloseable {
         }
     }
 
-    /** Returns the writer of all commands. The first call fences any other command. */
+    /** Returns the writer of all commands. The first call fences any other command, and converts the record if need be. */
     public TransactionalWriter writer() {
         if (writer == null) {
             application.deploymentTopic().createIfMissing(topicSettings);
             writer = application.openWriter(TRANSACTION_TIMEOUT);
+        }
+        if (!isConverted) {
+            TransactionalWriter open = writer;
+            DeploymentImage image = application.deploymentTopic().readIfAllowed();
+            List<Entry> conversion = image.conversion();
+            if (!conversion.isEmpty()) {
+                application.converting(image, () -> {
+                    open.begin();
+                    application.deploymentTopic().append(open, conversion);
+                    ApplicationLog.commit(open);
+                });
+            }
+            isConverted = true;
         }
         return writer;
     }

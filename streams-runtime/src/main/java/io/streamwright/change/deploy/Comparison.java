@@ -5,8 +5,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
 import io.streamwright.change.input.FormerInputs;
-import io.streamwright.change.input.InputReaders;
-import io.streamwright.change.input.PresentValue;
+import io.streamwright.change.input.PresentValues;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Fill;
 import io.streamwright.control.OperatorGraph;
@@ -47,8 +46,7 @@ record Comparison(
                 .verify(facts.existing(), declared.topics());
         var graph = new GraphAnalysis(declared.graph());
         Map<String, StoreOperator> operators = describeOperators(graph);
-        Map<String, StateDescription> described =
-                new TreeMap<>(Maps.transformValues(operators, EarlierReleases::describe));
+        Map<String, StateDescription> described = new TreeMap<>(Maps.transformValues(operators, StoreOperator::record));
         var matching = new Matching(new RecordedOperators(recorded.state()), graph, operators, unrecorded(described));
         var fillCheck = new FillCheck(declared, facts, matching);
         Optional<RecordedFill> planned = fillCheck.plan(described, nowMs, report);
@@ -67,7 +65,7 @@ record Comparison(
                         facts.existing(),
                         report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
-        addOrphans(after);
+        addOrphans(after, matching.recorded());
         new UnusedTopics(declared, facts, pending, report)
                 .check(
                         Set.copyOf(Collections2.transform(edits.values(), StateDescription::topic)),
@@ -120,7 +118,7 @@ record Comparison(
         });
     }
 
-    private void addOrphans(Map<String, StateDescription> after) {
+    private void addOrphans(Map<String, StateDescription> after, RecordedOperators operators) {
         var missed = new MissedInput(declared, facts);
         Maps.difference(facts.before(), after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {
@@ -128,7 +126,7 @@ record Comparison(
             }
             // While its changelog exists, a later store of this name would restore from it.
             if (old.hasOwnChangelog() && facts.existing().contains(old.topic())) {
-                after.put(name, missed.orphan(old));
+                after.put(name, missed.orphan(operators.withOperator(name, old)));
             }
         });
     }
@@ -137,7 +135,7 @@ record Comparison(
     private RecordedState withHistory(Map<String, StateDescription> after, Fill fill, Set<String> impairedBefore) {
         RecordedState before = facts.recorded();
         // A shadow's rows may stem from its earlier versions, or from the original's savepoint.
-        PresentValue.addTo(
+        PresentValues.addTo(
                 after,
                 writesCopies() ? before.descriptions() : Map.of(),
                 declared.topology(),
@@ -145,10 +143,7 @@ record Comparison(
                 declared.applicationId());
         return RecordedState.EMPTY
                 .withDescriptions(after)
-                .withEdits(
-                        InputReaders.areOfEarlierRelease(before.descriptions())
-                                ? before.edits().afterEarlierRelease(nowMs)
-                                : before.edits())
+                .withEdits(before.edits().dated(nowMs))
                 .withGaps(
                         writesCopies()
                                 ? new GapCheck(declared, facts, after, fill, report).find(impairedBefore)

@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -193,6 +194,8 @@ public final class DeploymentCheck {
     public synchronized void record() {
         if (needsRecording) {
             write();
+        } else if (image.awaitsConversion()) {
+            convert();
         }
         if (!isCheckedSinceJoin) { // a command may have begun since the verification
             RepairMark.refuseStart(topics, applicationId, Deployment.EMPTY);
@@ -201,6 +204,18 @@ public final class DeploymentCheck {
         if (needsAgeLimits) { // only now do the new topics exist
             fills.obey(AgeLimits.of(fills.plan(), topic -> settingsOf(topic.resolve(applicationId))));
             needsAgeLimits = false;
+        }
+    }
+
+    /** The group has admitted this instance, so all of its members can read the result. */
+    private void convert() {
+        try {
+            writer.update(UnaryOperator.identity());
+        } catch (ApiException denied) {
+            if (!LogErrors.isDenied(denied)) {
+                throw denied;
+            }
+            LOG.info("topic {} is converted only in memory: {}", deploymentTopic.name(), denied.toString());
         }
     }
 
@@ -230,7 +245,7 @@ public final class DeploymentCheck {
                 deploymentTopic.read();
                 throw new TimeoutException("the ACLs of topic " + deploymentTopic.name() + " have just changed");
             }
-            if (decision.hasChanges()) {
+            if (decision.hasChanges() || image.awaitsConversion()) {
                 writer.replace(decision.before(), decision.after());
             }
             follow(decision.after().fill());

@@ -4,6 +4,7 @@ import static io.streamwright.change.deploy.AcceptedChanges.Kind.OUTDATED;
 
 import com.google.common.collect.Sets;
 import io.streamwright.change.fill.FillPlan;
+import io.streamwright.control.Derivation;
 import io.streamwright.control.Fill;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
@@ -319,8 +320,7 @@ final class FillChoice {
                 .anyMatch(former -> former.derivation()
                         .map(its -> its.kinds().equals(now.kinds())
                                 && !(haveOtherTables(its, now) && Collections.disjoint(former.outputs(), outputs)))
-                        .orElseGet(() -> EarlierReleases.mayLackDerivations(
-                                changes.before().descriptions())));
+                        .orElseGet(former::mayLackDerivation));
     }
 
     /** Returns whether this deployment removes a named store of a derived table that had just the outputs of another. */

@@ -7,6 +7,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.hash.Hashing;
+import io.streamwright.control.Derivation;
 import io.streamwright.control.GeneratedNames;
 import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.OperatorGraph.Node;

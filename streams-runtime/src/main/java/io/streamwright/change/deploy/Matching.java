@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Derivation;
 import io.streamwright.topology.TableOperator;
 import java.util.Collection;
 import java.util.Collections;
@@ -62,7 +63,7 @@ final class Matching {
         this.graph = graph;
         this.now = now;
         this.before = new TreeMap<>(recorded.inUse());
-        unrecorded.forEach(store -> before.put(store, EarlierReleases.unrecorded(present(store))));
+        unrecorded.forEach(store -> before.put(store, present(store).unrecorded()));
         now.forEach((store, present) ->
                 recorded.withoutDescription(present).ifPresent(former -> before.put(store, former)));
         this.commonOutputs = Set.copyOf(Sets.intersection(outputsOf(before), outputsOf(now)));

@@ -2,11 +2,9 @@ package io.streamwright.change.deploy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.control.Note;
 import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -19,12 +17,11 @@ import org.apache.kafka.common.TopicPartition;
  * the sum of each input's committed offsets.
  */
 record MissedInput(Declaration declared, LogFacts facts) {
-    private static final Note<Map<String, Long>> STOPPED_AT = Note.ofNumbersByName("stopped.at");
 
     StateDescription orphan(StateDescription store) {
         return store.isOrphaned()
                 ? store
-                : store.orphaned().noting(STOPPED_AT, Maps.toMap(inputsOf(store), this::positionOf));
+                : store.orphaned().noting(notes -> notes.withStoppedAt(Maps.toMap(inputsOf(store), this::positionOf)));
     }
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
@@ -48,7 +45,7 @@ record MissedInput(Declaration declared, LogFacts facts) {
 
     private boolean wasRead(String topic, StateDescription orphan) {
         return orphan.notes()
-                .get(STOPPED_AT)
+                .stoppedAt()
                 .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
                 // An earlier release has noted no offsets.
                 .orElseGet(() -> facts.recorded().storesInUse().values().stream()

@@ -9,7 +9,6 @@ import com.google.common.collect.TreeMultimap;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
 import io.streamwright.change.fill.FillPlan;
-import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -20,6 +19,7 @@ import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.TableOutput;
+import io.streamwright.migration.UnrecordedOutputs;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
@@ -106,7 +106,7 @@ final class OutputCheck {
             TableOutput now = descriptions.of(path);
             Optional<TableOutput> former = before.outputs()
                     .map(all -> Optional.ofNullable(all.get(name)))
-                    .orElseGet(() -> infer(name, path, now));
+                    .orElseGet(() -> unrecorded(name, path, now));
             former.ifPresentOrElse(old -> compare(name, path, old, now), () -> checkNew(name, path));
             checkTopic(name, path);
             outputs.put(
@@ -200,39 +200,24 @@ final class OutputCheck {
                         .equals(before.outputs().orElse(Map.of()).get(name));
     }
 
-    /** Earlier releases recorded only which topics a store reaches. Returns nothing if the output is certainly new. */
-    private Optional<TableOutput> infer(String name, OutputPath path, TableOutput now) {
-        boolean isNew = declared.topology().outputs(declared.applicationId()).contains(name)
-                && before.topics()
-                        .filter(topics ->
-                                topics.isComplete() && !topics.outputs().contains(name))
-                        .isPresent()
-                && before.descriptions().values().stream()
-                        .noneMatch(store -> store.outputs().contains(name));
-        if (isNew) {
-            return Optional.empty();
-        }
-        Map<String, StateDescription> writers = Maps.filterValues(
-                before.descriptions(),
-                store -> isInUse(store) && store.outputs().contains(name));
-        Set<String> removed = new TreeSet<>(Sets.filter(
-                writers.keySet(), store -> !isInUse(next.descriptions().get(store))));
-        Set<String> added = Sets.filter(
-                now.stores(), store -> !isInUse(before.descriptions().get(store)));
-        if (removed.isEmpty() || added.isEmpty()) {
-            // A restore under a new id leaves no outputs recorded either, but has named those of its stores.
-            boolean isUntold = writers.isEmpty() ? hasConsumedInput(path) : InputReaders.areOfEarlierRelease(writers);
-            if (isUntold && path.hasComputedRows()) {
-                warn(name); // unmarked, since most such starts change no code
+    /** Takes an output of a record that describes none. Returns nothing if it is certainly new. */
+    private Optional<TableOutput> unrecorded(String name, OutputPath path, TableOutput now) {
+        boolean isNamed = declared.topology().outputs(declared.applicationId()).contains(name);
+        return switch (new UnrecordedOutputs(before, next.state(), recorded::storesBefore)
+                .of(name, now, isNamed, () -> hasConsumedInput(path))) {
+            case UnrecordedOutputs.Past.None _ -> Optional.empty();
+            case UnrecordedOutputs.Past.Known(TableOutput former) -> Optional.of(former);
+            case UnrecordedOutputs.Past.Untold _ -> {
+                if (path.hasComputedRows()) {
+                    warn(name); // unmarked, since most such starts change no code
+                }
+                yield Optional.of(now);
             }
-            return Optional.of(now);
-        }
-        writers.keySet().forEach(store -> removed.removeAll(recorded.storesBefore(store)));
-        if (removed.size() != 1 || added.size() != 1) {
-            outdate(name);
-            return Optional.of(now);
-        }
-        return Optional.of(now.withStores(Sets.union(Sets.difference(now.stores(), added), removed)));
+            case UnrecordedOutputs.Past.Replaced _ -> {
+                outdate(name);
+                yield Optional.of(now);
+            }
+        };
     }
 
     private void checkNew(String name, OutputPath path) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
-import io.streamwright.control.Note;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.log.client.LogErrors;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Readings {
     private static final Logger LOG = LoggerFactory.getLogger(Readings.class);
-    private static final Note<Set<String>> NOTE = Note.ofSet("reads");
     private static final int MAX_RECORDED = 1_024;
     private static final long CLOSE_WAIT_MS = 5_000;
 
@@ -50,7 +48,7 @@ public final class Readings {
     }
 
     static Set<String> in(@Nullable StateDescription store) {
-        return store == null ? Set.of() : store.notes().get(NOTE).orElse(Set.of());
+        return store == null ? Set.of() : store.notes().readings();
     }
 
     /** Adds facts until the topic has {@code limit}, since each key of a map looks like a field. */
@@ -77,7 +75,7 @@ public final class Readings {
         }
         Set<String> all = Sets.union(in(before), facts.held);
         Set<String> kept = Sets.difference(all.size() > MAX_RECORDED ? facts.held : all, facts.refuted);
-        return all.isEmpty() ? store : store.noting(NOTE, kept);
+        return all.isEmpty() ? store : store.noting(notes -> notes.withReadings(kept));
     }
 
     /** Records further facts as soon as they are learned. */

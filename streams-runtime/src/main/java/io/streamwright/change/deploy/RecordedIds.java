@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,6 +109,10 @@ public final class RecordedIds {
     }
 
     private void update(Set<String> topics, Clock clock) {
+        // The instance has not joined yet. If the members can read the conversion, they are about to write it.
+        if (deployment.read().awaitsConversion() && log.topics().hasMembers(deployment.applicationId())) {
+            throw new TimeoutException(deployment.explainPendingConversion());
+        }
         var writer = new DeploymentWriter(deployment, clock);
         writer.update(recorded -> recorded.withIdsFor(topics, log.topics().names()));
         writer.fence(); // waits until readers see the commit

@@ -3,13 +3,17 @@ package io.streamwright.change.deploy;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Derivation;
+import io.streamwright.control.GeneratedNames;
+import io.streamwright.control.RecordedOperator;
 import io.streamwright.control.RecordedState;
+import io.streamwright.control.StateDescription;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The operators of the stores in a deployment record: from its graph, or as far as {@link EarlierReleases} know them. Immutable. */
+/** The operators of the stores in a deployment record: from its graph, or else from their {@link RecordedOperator}. Immutable. */
 public final class RecordedOperators {
     private final Optional<GraphAnalysis> graph;
     private final Map<String, StoreOperator> all;
@@ -20,7 +24,30 @@ public final class RecordedOperators {
                 recorded.stores(),
                 (store, record) -> graph.filter(known -> known.hasStore(store) && !record.isOrphaned())
                         .map(known -> known.operatorOf(store, record))
-                        .orElseGet(() -> EarlierReleases.operatorOf(store, record))));
+                        .orElseGet(() -> outsideGraph(store, record))));
+    }
+
+    private static StoreOperator outsideGraph(String store, StateDescription record) {
+        RecordedOperator left = record.notes().operator().orElse(RecordedOperator.UNKNOWN);
+        return new StoreOperator(
+                store,
+                record,
+                GeneratedNames.isGenerated(store),
+                Optional.empty(),
+                left.structure(),
+                left.derivation());
+    }
+
+    /** Returns a description that keeps what the graph says about its operator, for a record whose graph will lack it. */
+    public StateDescription withOperator(String store, StateDescription record) {
+        return of(store)
+                .filter(_ -> record.notes().operator().isEmpty())
+                .map(known -> new RecordedOperator(
+                        known.structure().filter(_ -> GeneratedNames.isGenerated(store)),
+                        known.derivation(),
+                        /* mayLackDerivation= */ false))
+                .map(left -> record.noting(notes -> notes.withOperator(Optional.of(left))))
+                .orElse(record);
     }
 
     Optional<GraphAnalysis> graph() {

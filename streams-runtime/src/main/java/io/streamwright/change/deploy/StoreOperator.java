@@ -1,7 +1,9 @@
 package io.streamwright.change.deploy;
 
 import com.google.common.collect.Collections2;
+import io.streamwright.control.Derivation;
 import io.streamwright.control.GeneratedNames;
+import io.streamwright.control.RecordedOperator;
 import io.streamwright.control.StateDescription;
 import java.util.Collections;
 import java.util.Optional;
@@ -22,6 +24,19 @@ record StoreOperator(
         Optional<String> method,
         Optional<String> structure,
         Optional<Derivation> derivation) {
+
+    /** Returns the operator that a store of the starting topology is taken to have had, if it has run without a record. */
+    StoreOperator unrecorded() {
+        return new StoreOperator(store, record, isUnnamed, Optional.empty(), Optional.empty(), derivation);
+    }
+
+    /** Returns whether a table may feed it although it has no derivation. */
+    boolean mayLackDerivation() {
+        return record.notes()
+                .operator()
+                .filter(RecordedOperator::mayLackDerivation)
+                .isPresent();
+    }
 
     /** Returns whether all that is known about its place in the topology also holds for a present operator. */
     boolean fits(StoreOperator present) {

@@ -2,7 +2,6 @@ package io.streamwright.change.input;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.control.Note;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.client.SubstituteId;
 import java.util.Collection;
@@ -21,15 +20,12 @@ import org.apache.kafka.common.Uuid;
  * application thus has the same note only from a savepoint that was taken afterwards.
  */
 public final class FormerInputs {
-    private static final Note<Map<String, Uuid>> IDS = Note.ofIdsByName("input.ids");
-    private static final Note<Map<String, Long>> LAST = Note.ofNumbersByName("former.input");
-    private static final Note<Long> ADOPTED = Note.ofNumber("adopted");
 
     private FormerInputs() {}
 
     /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams or an earlier release. */
     public static StateDescription adopted(StateDescription store, long nowMs) {
-        return store.noting(ADOPTED, nowMs);
+        return store.noting(notes -> notes.withAdoptedMs(Optional.of(nowMs)));
     }
 
     /**
@@ -39,10 +35,10 @@ public final class FormerInputs {
     public static Set<String> adoptedBeyond(
             Map<String, StateDescription> shadow, Map<String, StateDescription> original) {
         Set<Long> had = shadow.values().stream()
-                .flatMap(store -> store.notes().get(ADOPTED).stream())
+                .flatMap(store -> store.notes().adoptedMs().stream())
                 .collect(Collectors.toSet());
         Predicate<StateDescription> isBeyond = store -> InputReaders.areNotedIn(store)
-                ? !store.notes().get(ADOPTED).map(had::contains).orElse(true)
+                ? !store.notes().adoptedMs().map(had::contains).orElse(true)
                 : store.isStore()
                         && (store.hasOwnChangelog() || store.topic().isEmpty()); // an earlier release still runs it
         return new TreeSet<>(Maps.filterValues(original, store -> !store.isOrphaned() && isBeyond.test(store))
@@ -54,7 +50,7 @@ public final class FormerInputs {
         Map<String, Uuid> known = Maps.filterValues(
                 Maps.filterKeys(ids, InputReaders.notedIn(store)::containsKey),
                 id -> !id.equals(Uuid.ZERO_UUID) && !SubstituteId.isSubstitute(id));
-        return known.isEmpty() ? store : store.noting(IDS, known);
+        return known.isEmpty() ? store : store.noting(notes -> notes.withInputIds(known));
     }
 
     /** Returns the next record of a store that keeps its rows. It may have lost an input, or one may have been created again. */
@@ -63,7 +59,11 @@ public final class FormerInputs {
         Set<String> lost = Sets.union(
                 Sets.difference(had, InputReaders.notedIn(next).keySet()),
                 Maps.difference(idsIn(before), idsIn(next)).entriesDiffering().keySet());
-        return noting(next.keeping(ADOPTED, before).keeping(LAST, before), lost, nowMs);
+        return noting(
+                next.noting(notes -> notes.withAdoptedMs(before.notes().adoptedMs())
+                        .withFormerInput(before.notes().formerInput())),
+                lost,
+                nowMs);
     }
 
     /** Returns the record of a store that is restored beside other topics than some of its saved inputs. */
@@ -81,12 +81,13 @@ public final class FormerInputs {
 
     /** Returns the record of a store whose inputs are not all on record, for a reason that names their origin. */
     public static StateDescription untraced(StateDescription store, String origin, long nowMs) {
-        return store.notes().get(LAST).isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
+        return store.notes().formerInput().isEmpty() ? noting(store, Set.of(origin), nowMs) : store;
     }
 
     private static StateDescription noting(StateDescription store, Collection<String> sources, long nowMs) {
         Optional<String> first = sources.stream().sorted().findFirst();
-        return first.map(source -> store.noting(LAST, Map.of(source, nowMs))).orElse(store);
+        return first.map(source -> store.noting(notes -> notes.withFormerInput(Map.of(source, nowMs))))
+                .orElse(store);
     }
 
     private static Set<String> neededBy(StateDescription store, StateDescription later) {
@@ -99,7 +100,7 @@ public final class FormerInputs {
     }
 
     private static Map<String, Uuid> idsIn(StateDescription store) {
-        return store.notes().get(IDS).orElse(Map.of());
+        return store.notes().inputIds();
     }
 
     /** Returns the former inputs of an original's stores that those of a shadow have not had. */
@@ -112,7 +113,7 @@ public final class FormerInputs {
     private static Set<Map.Entry<String, Long>> notesIn(Map<String, StateDescription> stores) {
         return stores.values().stream()
                 .filter(store -> !store.isOrphaned())
-                .flatMap(store -> store.notes().get(LAST).orElse(Map.of()).entrySet().stream())
+                .flatMap(store -> store.notes().formerInput().entrySet().stream())
                 .collect(Collectors.toSet());
     }
 }

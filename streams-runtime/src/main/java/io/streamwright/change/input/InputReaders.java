@@ -1,6 +1,5 @@
 package io.streamwright.change.input;
 
-import com.google.common.collect.Collections2;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableTable;
@@ -12,7 +11,6 @@ import com.google.common.collect.TreeBasedTable;
 import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.InputUse;
-import io.streamwright.control.Note;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
@@ -39,7 +37,6 @@ import java.util.stream.Stream;
  * @param uses by input and store
  */
 public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
-    private static final Note<Map<String, InputUse>> NOTE = Note.ofConstantsByName("needs", InputUse.RECORDS);
 
     public static InputReaders of(Blueprint topology, TaskLayout layout, String applicationId) {
         var paths = new Paths(topology, layout, applicationId);
@@ -83,21 +80,14 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         return new InputReaders(ImmutableTable.copyOf(uses));
     }
 
-    /** Returns whether an earlier release has described the stores, which shows in the lack of any note. */
-    public static boolean areOfEarlierRelease(Map<String, StateDescription> stores) {
-        Collection<StateDescription> inUse =
-                Collections2.filter(stores.values(), store -> store.isStore() && !store.isOrphaned());
-        return !inUse.isEmpty() && inUse.stream().noneMatch(InputReaders::areNotedIn);
-    }
-
     /** Returns false if an earlier release has described a store. */
     public static boolean areNotedIn(StateDescription store) {
-        return store.notes().get(NOTE).isPresent();
+        return store.notes().needs().isPresent();
     }
 
     /** Returns the inputs from which a store is computed; none if an earlier release has described it. */
     public static Map<String, InputUse> notedIn(StateDescription store) {
-        return store.notes().get(NOTE).orElse(Map.of());
+        return store.notes().needs().orElse(Map.of());
     }
 
     /** Returns a copy with the changelogs that no store describes: custom stores, and all of Kafka Streams. They may need any record. */
@@ -119,7 +109,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
 
     /** Notes the inputs of a store in its record, or in that of its changelog. */
     public StateDescription addTo(StateDescription record, String store) {
-        return record.noting(NOTE, uses.column(store));
+        return record.noting(notes -> notes.withNeeds(uses.column(store)));
     }
 
     /** Returns the stores that use an input in one of some ways. */

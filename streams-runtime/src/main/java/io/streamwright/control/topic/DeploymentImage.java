@@ -2,6 +2,7 @@ package io.streamwright.control.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.control.Cut;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -10,6 +11,7 @@ import io.streamwright.control.Events;
 import io.streamwright.control.Keys;
 import io.streamwright.control.Requests;
 import io.streamwright.log.LogRecord;
+import io.streamwright.migration.OlderRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * What the entries of an application's {@link DeploymentTopic} add up to, below an offset. Immutable.
  *
  * <p><b>Rule: the last entry of a key counts</b>, so compaction does not change the image. An image knows more than a compacted topic
- * in only two ways: no entry takes back a step of a switch, and a damaged description leaves the one before it in force.
+ * in only one way: no entry takes back a step of a switch. An {@link OlderRecord} supplies the entries that are not converted yet.
  *
  * <p>Folding never fails. A damaged entry stops only the reader that asks for it, with an {@link IllegalArgumentException}.
  */
@@ -35,7 +40,9 @@ public final class DeploymentImage {
     private final boolean hasShadowMark;
     private final Presence presence;
     private final long offset;
-    private final Deployment deployment;
+    private final OlderRecord older;
+    private final Map<String, Entry> parts;
+    private final Supplier<Deployment> deployment = Suppliers.memoize(this::assemble);
     private final Map<String, Request> requests;
     private final SwitchSteps steps;
     private final Events events;
@@ -72,7 +79,8 @@ public final class DeploymentImage {
         this.hasShadowMark = hasShadowMark;
         this.presence = presence;
         this.offset = 0;
-        this.deployment = Deployment.EMPTY;
+        this.older = OlderRecord.NONE;
+        this.parts = Map.of();
         this.requests = Map.of();
         this.steps = new SwitchSteps(false, Optional.empty(), Optional.empty());
         this.events = new Events(DeploymentTopic.nameFor(applicationId), List.of());
@@ -83,7 +91,8 @@ public final class DeploymentImage {
         this.hasShadowMark = before.hasShadowMark;
         this.presence = Presence.READ;
         this.offset = fold.offset;
-        this.deployment = before.deployment.with(fold.changes);
+        this.older = fold.older.result();
+        this.parts = Map.copyOf(fold.parts);
         this.requests = Map.copyOf(fold.requests);
         this.steps = fold.steps;
         this.events = before.events.with(fold.events);
@@ -115,16 +124,47 @@ public final class DeploymentImage {
     }
 
     public Deployment deployment() {
-        return deployment;
+        return deployment.get();
+    }
+
+    private Deployment assemble() {
+        Map<String, Entry> all = new HashMap<>(older.entries());
+        all.putAll(parts);
+        all.values().forEach(this::requireReadable);
+        return Deployment.of(all.values());
+    }
+
+    /** Returns whether the topic has entries of an {@link OlderRecord}. Instances that cannot read their conversion may then still run. */
+    public boolean awaitsConversion() {
+        return older.awaitsConversion();
+    }
+
+    /** Returns the entries that must precede any other that is written, in its transaction or an earlier one. */
+    public List<Entry> conversion() {
+        List<Entry> entries = new ArrayList<>();
+        if (awaitsConversion()) {
+            requireReadableSwitch();
+            entries.addAll(deployment().entries().values());
+            Stream.of(Keys.DRAIN, Keys.ROLE)
+                    .flatMap(key -> request(key, Entry.class).stream())
+                    .forEach(entries::add);
+            Optional.of(inherited())
+                    .filter(Predicate.not(Entry.Inherited.NOTHING::equals))
+                    .ifPresent(entries::add);
+        }
+        if (presence != Presence.HIDDEN) {
+            entries.addAll(older.closing());
+        }
+        return entries;
     }
 
     public Events events() {
         return events;
     }
 
-    /** Returns false if an earlier release has started since the history began, or if there is no history. */
-    public boolean hasWitness() {
-        return request(Keys.WITNESS, Entry.Witness.class).isPresent();
+    public Entry.Inherited inherited() {
+        requireReadable(Keys.INHERITED);
+        return request(Keys.INHERITED, Entry.Inherited.class).orElseGet(older::inherited);
     }
 
     public Role role() {
@@ -184,8 +224,7 @@ public final class DeploymentImage {
 
     /** Returns the stage of a savepoint, if it was set or renewed since an earlier image. */
     public Optional<Requests.Stage> stageSince(DeploymentImage earlier) {
-        return pause().filter(_ -> isRequestedSince(Keys.PAUSE, earlier))
-                .map(pause -> Requests.Stage.valueOf(pause.stage()));
+        return pause().filter(_ -> isRequestedSince(Keys.PAUSE, earlier)).map(Entry.Pause::stage);
     }
 
     /** Returns the stage of a savepoint, for a reader that has not seen its entry arrive. */
@@ -210,10 +249,14 @@ public final class DeploymentImage {
     }
 
     private void requireReadable(String key) {
-        request(key, Entry.Damaged.class).ifPresent(damaged -> {
+        request(key, Entry.class).ifPresent(this::requireReadable);
+    }
+
+    private void requireReadable(Entry entry) {
+        if (entry instanceof Entry.Damaged damaged) {
             throw new IllegalArgumentException("topic " + DeploymentTopic.nameFor(applicationId)
-                    + " has a damaged entry \"" + key + "\": " + damaged.reason());
-        });
+                    + " has a damaged entry \"" + damaged.key() + "\": " + damaged.reason());
+        }
     }
 
     private <E extends Entry> Optional<E> request(String key, Class<E> kind) {
@@ -243,7 +286,8 @@ public final class DeploymentImage {
     /** Sorts records into the parts of the next image. Confined to one call. */
     private static final class Fold {
         private final String topic;
-        private final List<Entry> changes = new ArrayList<>();
+        private final OlderRecord.Reader older;
+        private final Map<String, Entry> parts;
         private final List<Events.Placed<Event>> events = new ArrayList<>();
         private final Map<String, Request> requests;
         private SwitchSteps steps;
@@ -251,6 +295,8 @@ public final class DeploymentImage {
 
         Fold(DeploymentImage before, long endOffset) {
             this.topic = DeploymentTopic.nameFor(before.applicationId);
+            this.older = before.older.next();
+            this.parts = new HashMap<>(before.parts);
             this.requests = new HashMap<>(before.requests);
             this.steps = before.steps;
             this.offset = Math.max(before.offset, endOffset);
@@ -264,26 +310,28 @@ public final class DeploymentImage {
                 ignore(record, "it has no key");
                 return;
             }
-            Entry entry = Entry.decode(new String(key, UTF_8), value == null ? null : new String(value, UTF_8));
-            switch (Keys.sectionOf(entry.key())) {
-                case STORES -> {
-                    if (entry instanceof Entry.Damaged damaged) {
-                        ignore(record, damaged.reason());
-                    } else {
-                        changes.add(entry);
-                    }
-                }
-                case APPLICATION -> changes.add(entry);
-                case REQUESTS -> {
-                    requests.put(entry.key(), new Request(record.offset(), entry));
-                    steps = steps.after(entry);
-                }
-                case HISTORY ->
-                    events.add(new Events.Placed<>(
-                            entry.key(),
-                            Events.FIRST_POSITION + record.offset(),
-                            record.timestamp(),
-                            ((Entry.Noted) entry).event()));
+            String name = new String(key, UTF_8);
+            String text = value == null ? null : new String(value, UTF_8);
+            if (name.startsWith(Keys.PREFIX)) {
+                add(Entry.decode(name, text), record);
+                return;
+            }
+            try {
+                older.add(name, text).ifPresent(entry -> add(entry, record));
+            } catch (IllegalArgumentException malformed) {
+                ignore(record, String.valueOf(malformed.getMessage()));
+            }
+        }
+
+        private void add(Entry entry, LogRecord record) {
+            if (entry instanceof Entry.Noted(String key, Event event)) {
+                events.add(
+                        new Events.Placed<>(key, Events.FIRST_POSITION + record.offset(), record.timestamp(), event));
+            } else if (Keys.sectionOf(entry.key()) == Keys.Section.REQUESTS) {
+                requests.put(entry.key(), new Request(record.offset(), entry));
+                steps = steps.after(entry);
+            } else {
+                parts.compute(entry.key(), (_, _) -> entry instanceof Entry.Removal ? null : entry);
             }
         }
 

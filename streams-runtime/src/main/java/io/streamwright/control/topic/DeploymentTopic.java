@@ -146,4 +146,10 @@ public record DeploymentTopic(EngineLog log, String applicationId) {
     public void note(TransactionalWriter writer, Event event) {
         append(writer, List.of(new Entry.Noted(event)));
     }
+
+    /** Words the refusal to write while instances run that have not converted the record. */
+    public String explainPendingConversion() {
+        return "application " + applicationId + " runs, and has not converted topic " + name()
+                + " to the present format. Stop all its instances, and upgrade it as docs/change/release-notes.md says";
+    }
 }

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -30,7 +31,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  *
  * <p><b>Rule: fence, read the image, commit.</b> All instances use one transactional id. Opening it aborts a transaction that a crashed
  * instance left open, and a commit fails if another instance has opened it since. An image from before the fencing may be stale.
- * Other commands have another id, so that neither side fences the other.
+ * Other commands have another id, so that neither side fences the other. A change includes the {@linkplain DeploymentImage#conversion conversion},
+ * so its caller must know that no instance runs which cannot read that.
  *
  * <p>Each method throws a {@link TimeoutException} if it may succeed when repeated, for example after another instance fenced it.
  */
@@ -40,8 +42,8 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     /** Changes the record as it is after fencing, so that no other instance's change is lost. */
     public void update(UnaryOperator<Deployment> change) {
         commit(() -> {
-            Deployment present = topic.read().deployment();
-            return present.changesTo(change.apply(present));
+            DeploymentImage image = topic.read();
+            return afterConversion(image, image.deployment().changesTo(change.apply(image.deployment())));
         });
     }
 
@@ -61,15 +63,20 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
         commit(() -> {
             boolean concernsTasks = differForTasks(before, after);
             boolean mayBeStale = concernsTasks && topic.hasOpenTransaction();
-            Deployment present = topic.read().deployment();
+            DeploymentImage image = topic.read();
+            Deployment present = image.deployment();
             if (mayBeStale
                     || differForTasks(before, present)
                     || (concernsTasks && !present.state().equals(before.state()))) {
 
                 throw new TimeoutException("another instance or a command is changing topic " + topic.name());
             }
-            return before.changesTo(after);
+            return afterConversion(image, before.changesTo(after));
         });
+    }
+
+    private static List<Entry> afterConversion(DeploymentImage image, List<Entry> changes) {
+        return Stream.concat(image.conversion().stream(), changes.stream()).toList();
     }
 
     private static boolean differForTasks(Deployment one, Deployment other) {

@@ -33,6 +33,7 @@ import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.mend.SimulatedMend;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
@@ -41,7 +42,6 @@ import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
-import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.InMemorySink;
@@ -782,7 +782,7 @@ final class CorrectedOutputsTest extends OutputsFixture {
     @Test
     void filterAfterAReleaseThatRecordedNoOperators_warnsAtTheFirstStart() {
         run(ORDERS, "b=0");
-        forgetOutputs(SimulatedSavepoint::ofEarlierRelease);
+        forgetOutputs(EarlierState::of);
         View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
 
         run(positive);
@@ -849,9 +849,10 @@ final class CorrectedOutputsTest extends OutputsFixture {
     private void forgetOutputs(UnaryOperator<RecordedState> change) {
         try (EngineLog log = app.logOfTools().open("", app.settingsOfTools())) {
             new DeploymentWriter(new DeploymentTopic(log, "app"), Clock.system())
-                    .updateIfNeeded(recorded -> new Deployment(
-                            change.apply(recorded.state()),
-                            Maps.filterValues(recorded.others(), entry -> !(entry instanceof Entry.Outputs))));
+                    .updateIfNeeded(recorded -> Deployment.of(
+                                    Maps.filterValues(recorded.entries(), entry -> !(entry instanceof Entry.Outputs))
+                                            .values())
+                            .withState(change.apply(recorded.state())));
         }
     }
 }

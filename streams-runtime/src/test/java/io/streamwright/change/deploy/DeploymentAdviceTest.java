@@ -16,13 +16,13 @@ import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.mend.OutputMend;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoints;
-import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowBytesStoreSupplier;
@@ -54,7 +54,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
         harness.write("events", "ann", "3");
         run(sum(false, null));
         if (isUpgrade) {
-            rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+            rewriteRecords(EarlierState::of);
         }
         harness.write("events", "ann", "0");
 
@@ -164,7 +164,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
     @Test
     void earlierReleaseMayHaveRunToTableWithoutAStore_warns() {
         run(latestOrders(false));
-        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+        rewriteRecords(EarlierState::of);
 
         assertThat(warningsOf(latestOrders(true))).contains("is not filled with the rows of [orders]", RESET);
     }

@@ -204,7 +204,7 @@ final class DeploymentCheckTest {
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
 
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(5);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(6);
     }
 
     @Test
@@ -380,6 +380,7 @@ final class DeploymentCheckTest {
     @Test
     void storedRecordWithUnknownFieldsAndForeignTopicIds_isUnderstood() throws InterruptedException {
         run(topology(sessions(MINUTE)));
+        truncate(DeploymentTopic.nameFor(id));
         harness.write(DeploymentTopic.nameFor(id), "junk", "junk", "store", """
                 shape=window store (size 60000 ms, advance 60000 ms)
                 topic=%1$s-store-changelog
@@ -427,7 +428,7 @@ final class DeploymentCheckTest {
             assertThatThrownBy(check::record).isInstanceOf(RetriableException.class);
             check.record();
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(5);
     }
 
     @Test
@@ -472,7 +473,7 @@ final class DeploymentCheckTest {
 
             assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("cannot join");
         }
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(4);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(5);
     }
 
     @Test

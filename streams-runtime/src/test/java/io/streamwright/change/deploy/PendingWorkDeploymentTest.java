@@ -20,6 +20,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.log.client.WriterOptions;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -31,6 +32,7 @@ import io.streamwright.state.TimerStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,7 +41,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -196,10 +197,10 @@ final class PendingWorkDeploymentTest {
     void recordOfAnEarlierRelease_stillProtectsOpenWindows() {
         Operators finals = windows(EmitStrategy.onWindowClose());
         run(topology(finals));
-        String topic = topicEndingIn("-deployment-changelog");
-        harness.read(topic, new StringDeserializer())
-                .forEach(
-                        store -> harness.write(topic, store.key(), store.value().replace("emits.on.close=true\n", "")));
+        EarlierState.rewrite(
+                harness.log(),
+                state ->
+                        state.withEach(store -> EarlierState.with(store, store.serdes(), store.partitioning(), false)));
 
         assertRefused(topology(FILTER, finals), "it holds windows");
     }
@@ -209,10 +210,10 @@ final class PendingWorkDeploymentTest {
         run(topology(stream -> stream.groupByKey()
                 .reduce(String::concat, Materialized.as("texts"))
                 .toStream()));
-        String topic = topicEndingIn("-deployment-changelog");
-        harness.read(topic, new StringDeserializer())
-                .forEach(store ->
-                        harness.write(topic, store.key(), store.value().replaceAll("(?m)^(role|rows)=.*\\n", "")));
+        EarlierState.rewrite(
+                harness.log(),
+                state -> state.withEach(
+                        store -> EarlierState.with(store, store.serdes(), Optional.empty(), store.emitsOnClose())));
         harness.write("in", "bob", "jam");
 
         try (TransactionalWriter crashed = harness.log().openWriter(new WriterOptions("crashed", MINUTE, MINUTE))) {

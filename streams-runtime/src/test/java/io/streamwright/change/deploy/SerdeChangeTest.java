@@ -17,7 +17,7 @@ import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.RecordedSerdes;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.IncompatibleDeploymentException;
@@ -34,6 +34,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.loop.Clock;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
@@ -543,10 +544,11 @@ final class SerdeChangeTest {
     @Test
     void recordOfAnEarlierRelease_doesNotRefuseAnOldChange() throws InterruptedException {
         harness.runToEnd(totals());
-        String topic = DeploymentTopic.nameFor("app");
-        harness.read(topic, new StringDeserializer())
-                .forEach(store -> harness.write(
-                        topic, store.key(), store.value().replaceAll("(key|value|serdes|note)\\..*\n", "")));
+        EarlierState.rewrite(
+                harness.log(),
+                state -> EarlierState.withoutNotes(state)
+                        .withEach(store -> EarlierState.with(
+                                store, RecordedSerdes.UNKNOWN, store.partitioning(), store.emitsOnClose())));
         harness.write("in", "bob", "20");
 
         harness.runToEnd(sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents));

@@ -13,12 +13,12 @@ import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.AppHarness;
@@ -147,10 +147,8 @@ final class UnchangedSerdesTest {
 
     /** Leaves the deployment record as release 43e9629b wrote it. */
     static void forgetReadings(AppHarness harness) {
-        String topic = DeploymentTopic.nameFor("app");
-        harness.read(topic, TEXT.deserializer())
-                .forEach(
-                        store -> harness.write(topic, store.key(), store.value().replaceAll("note\\.reads=.*\n", "")));
+        EarlierState.rewrite(
+                harness.log(), state -> state.withEach(store -> store.noting(notes -> notes.withReadings(Set.of()))));
     }
 
     /** Returns a key in hexadecimal. Many look like a schema id or like JSON. */

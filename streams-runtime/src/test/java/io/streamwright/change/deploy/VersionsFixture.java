@@ -4,11 +4,9 @@ import com.google.common.collect.ObjectArrays;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.control.RecordedState;
-import io.streamwright.control.topic.DeploymentTopic;
-import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.loop.Clock;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.Warnings;
@@ -79,8 +77,7 @@ public abstract class VersionsFixture {
     }
 
     protected void rewriteRecords(UnaryOperator<RecordedState> change) {
-        new DeploymentWriter(new DeploymentTopic(harness.log(), "app"), Clock.system())
-                .updateIfNeeded(recorded -> recorded.withState(change.apply(recorded.state())));
+        EarlierState.rewrite(harness.log(), change);
     }
 
     protected static KTable<String, String> orders(StreamsBuilder builder) {

@@ -8,7 +8,7 @@ import com.google.common.io.MoreFiles;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
-import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.Partitioning;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.json.JsonSerde;
@@ -27,6 +27,7 @@ import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -55,13 +56,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,10 +162,13 @@ final class WaitingResultsTest {
     @EnumSource
     void keyIsListedAndErased_alsoWithTheRecordOfAnEarlierRelease(Place place) throws IOException {
         Savepoint saved = saveWaiting(place);
-        String topic = DeploymentTopic.nameFor("app");
-        harness.read(topic, new StringDeserializer()).stream()
-                .filter(store -> store.value() != null)
-                .forEach(store -> harness.write(topic, store.key(), withCoarseKind(store.value())));
+        EarlierState.rewrite(
+                harness.log(),
+                state -> state.withEach(store -> EarlierState.with(
+                        store,
+                        store.serdes(),
+                        store.partitioning().map(WaitingResultsTest::withCoarseKind),
+                        store.emitsOnClose())));
         Savepoint earlier = Savepoints.of(harness.settings()).create(directory.resolve("earlier"));
         var rows = new SavedStore<>(place.holder, TEXT, new JsonSerde<>(Total.class));
 
@@ -188,12 +190,19 @@ final class WaitingResultsTest {
         }
     }
 
-    /** Earlier releases recorded the same kind for all topics, and the same for all stores with timers. */
-    private static String withCoarseKind(String description) {
-        return Pattern.compile("role=(\\w+)").matcher(description).replaceAll(role -> {
-            RowKind kind = RowKind.valueOf(role.group(1));
-            return "rows=" + (kind.isTopic() ? RowKind.TABLE : kind.hasTimers() ? RowKind.TIMERS : kind);
-        });
+    private static Partitioning withCoarseKind(Partitioning rows) {
+        RowKind kind = rows.kind();
+        return new Partitioning(
+                kind.isTopic() ? RowKind.TABLE : kind.hasTimers() ? RowKind.TIMERS : kind,
+                rows.owner(),
+                rows.sizedBy(),
+                rows.keyedBy(),
+                rows.windowBytes(),
+                rows.windowedInputs(),
+                rows.subscribers(),
+                rows.laterStores(),
+                rows.retentionMs(),
+                /* isDeclared= */ false);
     }
 
     @ParameterizedTest

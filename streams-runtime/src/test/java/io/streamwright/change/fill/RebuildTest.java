@@ -9,7 +9,6 @@ import com.google.common.base.Splitter;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.change.deploy.VersionsFixture;
-import io.streamwright.control.Notes;
 import io.streamwright.control.RecordedSerdes;
 import io.streamwright.control.StateDescription;
 import io.streamwright.dsl.operator.AggregateTable;
@@ -26,12 +25,12 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.migration.EarlierState;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
-import io.streamwright.savepoint.SimulatedSavepoint;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
@@ -495,7 +494,7 @@ final class RebuildTest extends VersionsFixture {
                 .mapValues(count -> count.toString())
                 .to("a");
         run(version.apply("orders cities"));
-        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+        rewriteRecords(EarlierState::of);
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
@@ -510,7 +509,7 @@ final class RebuildTest extends VersionsFixture {
             to(secondOutput, rows.mapValues(row -> row).groupByKey().count());
         };
         run(code);
-        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+        rewriteRecords(EarlierState::of);
 
         assertThat(warningsOf(code).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
@@ -521,7 +520,7 @@ final class RebuildTest extends VersionsFixture {
     void storesWithOwnOutputsSwapDuringAnUpgrade_isRefused() {
         harness.write("events", "ann", "x");
         run(tallies("a b"));
-        rewriteRecords(SimulatedSavepoint::ofEarlierRelease);
+        rewriteRecords(EarlierState::of);
 
         assertThatThrownBy(() -> run(tallies("b a"))).hasMessageContaining("has passed to another operator");
     }
@@ -549,8 +548,8 @@ final class RebuildTest extends VersionsFixture {
         run(version.apply("orders cities"));
         rewriteRecords(
                 recordedOnlyTopics
-                        ? state -> state.withGraph(Optional.empty()).withEach(RebuildTest::withOnlyTopics)
-                        : SimulatedSavepoint::ofEarlierRelease);
+                        ? state -> EarlierState.withoutNotes(state).withEach(RebuildTest::withOnlyTopics)
+                        : EarlierState::of);
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
@@ -569,10 +568,7 @@ final class RebuildTest extends VersionsFixture {
             }
         };
         run(version.apply("seller buyer"));
-        rewriteRecords(state -> state.withGraph(Optional.empty())
-                .withEach(store -> StateDescription.fromBytes(new String(store.toBytes(), UTF_8)
-                        .replaceAll("\nnote\\..*", "")
-                        .getBytes(UTF_8))));
+        rewriteRecords(EarlierState::withoutNotes);
 
         assertThat(warningsOf(version.apply(order)).contains("has the rows of another operator if"))
                 .isEqualTo(warns);
@@ -592,7 +588,7 @@ final class RebuildTest extends VersionsFixture {
                 Optional.empty(),
                 Map.of(),
                 false,
-                Notes.NONE,
+                store.notes(),
                 store.isOrphaned());
     }
 

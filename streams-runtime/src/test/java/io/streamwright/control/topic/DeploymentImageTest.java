@@ -13,7 +13,6 @@ import io.streamwright.control.Events;
 import io.streamwright.control.Keys;
 import io.streamwright.control.RandomEntries;
 import io.streamwright.control.Requests;
-import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentImage.Presence;
 import io.streamwright.control.topic.DeploymentImage.Role;
 import io.streamwright.log.LogRecord;
@@ -38,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks how entries fold, and whom damaged or unknown ones stop. */
 final class DeploymentImageTest {
     private static final String SEEDS = "io.streamwright.control.RandomEntries#seeds";
+    private static final String ORPHAN =
+            "shape=repartition topic\ntopic=\ntopic.id=\nwritten.to=\ninputs=\nsources=\norphaned=true\n";
     private static final DeploymentImage NONE = new DeploymentImage("app", Presence.UNLISTED, false);
     private static final Entry.Retirement RETIREMENT = new Entry.Retirement("next", Set.of());
     private static final Entry.Drain CUT =
@@ -72,8 +73,9 @@ final class DeploymentImageTest {
             List<Object> before = contentOf(earlier);
             followed = earlier.with(batch, 0);
             assertThat(contentOf(earlier)).isEqualTo(before);
-            assertThat(earlier.deployment().with(earlier.deployment().changesTo(followed.deployment())))
-                    .isEqualTo(followed.deployment());
+            Map<String, Entry> changed = new HashMap<>(earlier.deployment().entries());
+            earlier.deployment().changesTo(followed.deployment()).forEach(entry -> changed.put(entry.key(), entry));
+            assertThat(Deployment.of(changed.values())).isEqualTo(followed.deployment());
         }
 
         assertThat(contentOf(followed.with(List.of(), endOffset))).isEqualTo(contentOf(image()));
@@ -102,46 +104,40 @@ final class DeploymentImageTest {
     }
 
     @Test
-    void descriptionIsDamagedOrHasNoKey_isIgnoredAndNeverRemoved() {
-        StateDescription store = StateDescription.ofNewStore("app-s-changelog");
-        add(new Entry.Store("s", store));
+    void olderDescriptionIsDamagedOrHasNoKey_isIgnoredAndNeverRemoved() {
+        add("s", ORPHAN.strip());
         add("s", "junk");
         add("other", "junk");
         add(null, "junk");
 
-        assertThat(image().deployment().descriptions()).isEqualTo(Map.of("s", store));
-        assertThat(image().deployment().changesTo(Deployment.EMPTY)).containsExactly(new Entry.Removal("s"));
+        assertThat(image().deployment().descriptions()).containsOnlyKeys("s");
+        assertThat(image().conversion())
+                .filteredOn(Entry.Removal.class::isInstance)
+                .containsExactly(new Entry.Removal("s"));
     }
 
     @Test
-    void entriesHaveLostTheirContent_countAsAbsent_andAResetRemovesThem() {
-        add(new Entry.TopicId("in", 7));
-        List.of(Keys.TOPICS, Keys.MARK, Keys.LEDGER, "id of in").forEach(key -> add(key, "junk"));
+    void olderEntriesHaveLostTheirContent_countAsAbsent_andAreRemoved() {
+        add("id of in", "7");
+        List.of("application topics", "application mark", "application ledger", "id of in")
+                .forEach(key -> add(key, "junk"));
         Deployment deployment = image().deployment();
 
         assertThat(deployment.topics()).isEmpty();
         assertThat(deployment.mark()).isEmpty();
-        assertThat(deployment.formerLedgerId()).isEmpty();
+        assertThat(image().inherited().ledgerId()).isEmpty();
         assertThat(deployment.topicIds()).isEmpty();
-        assertThat(deployment.changesTo(Deployment.EMPTY)).hasSize(4);
+        assertThat(image().conversion())
+                .filteredOn(Entry.Removal.class::isInstance)
+                .hasSize(4);
     }
 
-    @Test
-    void topicsAreDamaged_areRefusedWhenAskedFor() {
-        add(Keys.TOPICS, Entry.ORPHAN + "junk");
+    @ParameterizedTest
+    @ValueSource(strings = {"application topics", Keys.TOPICS, "/later"})
+    void partIsDamaged_recordIsRefused(String key) {
+        add(key, ORPHAN + "junk");
 
-        assertThatIllegalArgumentException().isThrownBy(image().deployment()::topics);
-    }
-
-    @Test
-    void topicsHaveAnUnknownField_aStartReplacesThem_andAnUndoBringsThemBack() {
-        String value = Entry.ORPHAN + "reads=in\nfuture=1";
-        add(Keys.TOPICS, value);
-        Deployment read = image().deployment();
-        Deployment own = read.withTopics(read.topics().orElseThrow());
-
-        assertThat(read.changesTo(own)).hasSize(1);
-        assertThat(own.changesTo(read)).extracting(Entry::value).containsExactly(value);
+        assertThatIllegalArgumentException().isThrownBy(image()::deployment);
     }
 
     @ParameterizedTest
@@ -170,27 +166,26 @@ final class DeploymentImageTest {
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = "future 1")
-    void drainAndRoleAreUnknown_drainEnds_andRoleStays(String value) {
+    void olderDrainAndRoleAreUnknown_drainEnds_andRoleStays(String value) {
         add(CUT);
         add(new Entry.Live());
-        add(Keys.DRAIN, value);
-        add(Keys.ROLE, value);
+        add("application history drain", value);
+        add("application history role", value);
 
         assertThat(image().drain()).isEmpty();
         assertThat(image().role()).isEqualTo(Role.TAKEN_OVER);
     }
 
     @ParameterizedTest
-    @CsvSource({"drain, drain x", "role, retired"})
+    @CsvSource({"application history drain, drain x", "application history role, retired", "/drain, x", "/role, x"})
     void drainOrRoleIsDamaged_bothAreRefused(String name, String value) {
-        add(Keys.HISTORY_PREFIX + name, value);
+        add(name, value);
 
         assertThatIllegalArgumentException().isThrownBy(image()::drain);
         assertThatIllegalArgumentException().isThrownBy(image()::role);
     }
 
     @ParameterizedTest
-    @NullSource
     @ValueSource(strings = {"PAUSED x", "FUTURE 0"})
     void pauseIsDamagedOrUnknown_stopsOnlyInstances(String value) {
         add(Keys.PAUSE, value);
@@ -198,13 +193,6 @@ final class DeploymentImageTest {
 
         assertThat(image.role()).isEqualTo(Role.PRODUCTION);
         assertThatIllegalArgumentException().isThrownBy(() -> image.stageAt(0));
-    }
-
-    @Test
-    void unknownStageHasExpired_countsAsEnded() {
-        add(Keys.PAUSE, "FUTURE 0");
-
-        assertThat(image().stageAt(Requests.ANNOUNCEMENT_MS + 1)).contains(Requests.Stage.ENDED);
     }
 
     @Test
@@ -269,10 +257,9 @@ final class DeploymentImageTest {
 
     private static Object contentOf(DeploymentImage image, Keys.Section section) {
         return switch (section) {
-            case STORES -> image.deployment().state();
-            case APPLICATION -> image.deployment().others();
+            case RECORD -> image.deployment();
             case REQUESTS ->
-                List.of(image.role(), image.retirement(), image.drain(), image.stageAt(0), image.hasWitness());
+                List.of(image.role(), image.retirement(), image.drain(), image.stageAt(0), image.inherited());
             case HISTORY -> image.events();
         };
     }

@@ -116,7 +116,7 @@ final class DeploymentTopicTest {
     void unknownEvent_isRefusedByTheHistory_andPassedByAnInstance() {
         var instance = new Instance(topic);
 
-        command(Entry.decode("application history 1", "future 1"), DRAIN);
+        command(new Entry.Damaged("application history 1", "future 1", ""), DRAIN);
 
         assertThat(instance.refreshed().drain()).contains(DRAIN);
         assertThatIllegalArgumentException()
@@ -126,7 +126,7 @@ final class DeploymentTopicTest {
 
     @Test
     void topicIsCreatedAgain_followerReadsItFromItsStart() {
-        command(new Entry.Witness(), new Entry.Resume(), new Entry.Resume());
+        command(new Entry.Live(), new Entry.Resume(), new Entry.Resume());
         var instance = new Instance(topic);
 
         log.topics().delete(topic.name());
@@ -134,7 +134,7 @@ final class DeploymentTopicTest {
 
         DeploymentImage image = instance.refreshed();
         assertThat(image.drain()).contains(DRAIN);
-        assertThat(image.hasWitness()).isFalse();
+        assertThat(image.isLive()).isFalse();
     }
 
     private void command(Entry... entries) {

@@ -94,8 +94,9 @@ final class MarkersOfPredecessorsTest {
                 recordDeployment(log, broker.address());
 
                 assertThat(endOfDeployment(log) - endOffset)
-                        .as("the missing marker, the records of the store, graph, outputs and topics, and their marker")
-                        .isEqualTo(6);
+                        .as(
+                                "the missing marker, the guard, the records of the store, graph, outputs and topics, and their marker")
+                        .isEqualTo(7);
                 assertThat(blocked(log)).isEmpty();
             }
         }

@@ -1,4 +1,4 @@
-package io.streamwright.change.deploy;
+package io.streamwright.control;
 
 import java.util.List;
 import java.util.Optional;
@@ -11,14 +11,14 @@ import java.util.Set;
  * @param stores those of the tables before it
  * @param methods the methods that have added those operators, such as {@code join} and {@code leftJoin}; empty if they are not known
  */
-record Derivation(String kinds, Set<String> stores, Optional<List<String>> methods) {
+public record Derivation(String kinds, Set<String> stores, Optional<List<String>> methods) {
     /** Returns whether another has the same kinds of operators, on the same stores. */
-    boolean hasSameTables(Derivation other) {
+    public boolean hasSameTables(Derivation other) {
         return kinds.equals(other.kinds) && stores.equals(other.stores);
     }
 
     /** Returns whether a later one is known to come from other methods. */
-    boolean hasOtherMethodsThan(Derivation later) {
+    public boolean hasOtherMethodsThan(Derivation later) {
         return methods.isPresent() && !methods.equals(later.methods);
     }
 }

@@ -1,15 +1,11 @@
-package io.streamwright.control;
+package io.streamwright.migration;
 
-import com.google.common.base.Joiner;
 import com.google.common.base.Preconditions;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** A stored line whose fields have a space between them. A missing or malformed field is an {@link IllegalArgumentException}. */
@@ -26,15 +22,6 @@ record Fields(List<String> all) {
                         .withKeyValueSeparator('=')
                         .split(text),
                 Fields::of);
-    }
-
-    static String join(Object... fields) {
-        return Joiner.on(' ').join(fields);
-    }
-
-    /** Returns the end of a line: some items, each behind a space. */
-    static <T> String each(Collection<T> items, Function<T, String> text) {
-        return items.stream().map(item -> " " + text.apply(item)).collect(Collectors.joining());
     }
 
     String text(int index) {

@@ -3,7 +3,7 @@ package io.streamwright.change.input;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.control.Note;
+import io.streamwright.control.PresentValue;
 import io.streamwright.control.StateDescription;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DelaysRecords;
@@ -19,38 +19,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Something that a node reads at its present value, however old its input is. A store behind such a node can differ between two
- * applications with the same offsets.
- *
- * <p>A {@link StateDescription} notes the names of the constants. Global tables need no note, since any node can read them.
- */
-public enum PresentValue {
-    PATTERN("the topics that a pattern matches"),
-    LOAD_FIRST("the rows of a load-first table"),
-    CALL("the answers to calls");
+/** Finds the {@link PresentValue}s on which the stores of a topology depend. */
+public final class PresentValues {
+    private PresentValues() {}
 
-    private static final Note<Set<PresentValue>> NOTE = Note.ofConstants("present.values", PresentValue.class);
-
-    private final String description;
-
-    PresentValue(String description) {
-        this.description = description;
-    }
-
-    public String description() {
-        return description;
-    }
-
-    /** Returns the stores in use that depend on it. Earlier releases noted none. */
-    public Set<String> storesIn(Map<String, StateDescription> records) {
+    /** Returns the stores in use that depend on one. */
+    public static Set<String> storesOn(PresentValue value, Map<String, StateDescription> records) {
         return new TreeSet<>(Maps.filterValues(
-                        records, store -> !store.isOrphaned() && notedIn(store).contains(this))
+                        records,
+                        store -> !store.isOrphaned()
+                                && store.notes().presentValues().contains(value))
                 .keySet());
-    }
-
-    private static Set<PresentValue> notedIn(StateDescription store) {
-        return store.notes().get(NOTE).orElse(Set.of());
     }
 
     /**
@@ -79,24 +58,26 @@ public enum PresentValue {
             Set<String> upstream = Sets.difference(paths.nodesOf(store), store.processors());
             Set<PresentValue> values =
                     new TreeSet<>(Maps.filterKeys(byNode, upstream::contains).values());
-            Optional.ofNullable(inherited.get(name)).ifPresent(old -> values.addAll(notedIn(old)));
+            Optional.ofNullable(inherited.get(name))
+                    .ifPresent(old -> values.addAll(old.notes().presentValues()));
             if (!values.isEmpty() && store.role().kind() != RowKind.CALLS) { // no call is pending at a cut
-                records.computeIfPresent(name, (_, described) -> described.noting(NOTE, values));
+                records.computeIfPresent(
+                        name, (_, described) -> described.noting(notes -> notes.withPresentValues(values)));
             }
         }
     }
 
     private static Optional<PresentValue> readBy(TopologyNode node, TableJoins joins) {
         if (node instanceof SourceNode source) {
-            return source.pattern().map(_ -> PATTERN);
+            return source.pattern().map(_ -> PresentValue.PATTERN);
         }
         if (node instanceof ProcessorNode processor
                 && processor.work().delay().equals(Optional.of(DelaysRecords.Cause.CALL))) {
-            return Optional.of(CALL);
+            return Optional.of(PresentValue.CALL);
         }
         return joins.waits().stream()
                 .filter(pair -> pair.loadsFirst() && joins.tableSources().containsEntry(node.name(), pair.table()))
                 .findAny()
-                .map(_ -> LOAD_FIRST);
+                .map(_ -> PresentValue.LOAD_FIRST);
     }
 }
