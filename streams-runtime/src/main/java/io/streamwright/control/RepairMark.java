@@ -1,20 +1,13 @@
 package io.streamwright.control;
 
-import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.log.client.LogAdmin;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Says that a restore, rescale or reset has begun and not finished, so that the application has only part of its state.
  *
  * <p>One transaction puts it in two places. Every instance may read the metadata of its input offsets, whatever its ACLs. The
- * deployment topic outlasts those offsets. Release d1334c59 created an empty topic instead.
+ * deployment topic outlasts those offsets.
  *
  * @param savepointMs when the savepoint that is being written was created; 0 for a reset, or if unknown
  */
@@ -28,47 +21,6 @@ public record RepairMark(Command command, long savepointMs) {
         RESCALE,
         RESET,
         PARTIAL_RESET
-    }
-
-    public static Optional<RepairMark> find(LogAdmin topics, String applicationId, Deployment deployment) {
-        return find(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
-    }
-
-    private static Optional<RepairMark> find(
-            Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
-            Supplier<Set<String>> topics,
-            String applicationId,
-            Deployment deployment) {
-        return deployment
-                .mark()
-                .or(() -> committed.get().values().stream()
-                        .flatMap(offset -> parse(offset.metadata()).stream())
-                        .findAny())
-                .or(() -> topics.get().contains(formerTopicOf(applicationId))
-                        ? Optional.of(new RepairMark(Command.RESTORE, 0))
-                        : Optional.empty());
-    }
-
-    /** Throws an {@link IncompatibleDeploymentException} if there is a mark. */
-    public static void refuseStart(LogAdmin topics, String applicationId, Deployment deployment) {
-        refuseStart(() -> topics.lastCommittedOffsets(applicationId), topics::names, applicationId, deployment);
-    }
-
-    /** The same for a caller that needs the application's last offsets and the list of topics too. */
-    public static void refuseStart(
-            Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
-            Supplier<Set<String>> topics,
-            String applicationId,
-            Deployment deployment) {
-        Optional<RepairMark> mark = find(committed, topics, applicationId, deployment);
-        if (mark.isPresent()) {
-            throw new IncompatibleDeploymentException(mark.get().explain(applicationId));
-        }
-    }
-
-    /** Returns the topic that was the mark of release d1334c59. */
-    public static String formerTopicOf(String applicationId) {
-        return applicationId + "-streamwright-restoring-repartition";
     }
 
     /** Returns the mark with which a text begins. */

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.KnownIds;
-import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.change.command.ReplayedCopies;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogProviders;
@@ -73,7 +73,7 @@ public final class ApplicationReset {
 
     /** Returns a copy that may read both the original and the copy of a replayed dead letter, which then counts twice. */
     public ApplicationReset acceptingReplayed() {
-        return accepting(ReplayLedger.COUNTED_TWICE);
+        return accepting(ReplayedCopies.COUNTED_TWICE);
     }
 
     /** Returns a copy that skips all records of some topics, which the application reads and which only it writes. */

@@ -16,7 +16,7 @@ import io.streamwright.change.command.Inventory;
 import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Repair;
-import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.change.command.ReplayedCopies;
 import io.streamwright.change.command.TopicTrial;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.replay.ReplayQueue;
@@ -281,7 +281,7 @@ final class Reset {
     }
 
     private void checkHistory() {
-        if (!options.accepted().contains(ReplayLedger.COUNTED_TWICE)) {
+        if (!options.accepted().contains(ReplayedCopies.COUNTED_TWICE)) {
             inputs.checkCopies(rewind, Optional.empty());
         }
         inventory

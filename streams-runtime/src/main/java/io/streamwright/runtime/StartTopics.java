@@ -9,9 +9,9 @@ import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.RepairMark;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.control.topic.ExpiringRecords;
+import io.streamwright.control.topic.UnfinishedRepair;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.StreamsException;
@@ -138,7 +138,7 @@ final class StartTopics {
                 // an unfinished rescale has grown only some topics
                 steps.run(
                         "look for an unfinished command",
-                        () -> RepairMark.refuseStart(log.topics(), applicationId, Deployment.EMPTY));
+                        () -> UnfinishedRepair.refuseStart(log.topics(), applicationId, Deployment.EMPTY));
                 throw misfit;
             }
         }

@@ -1,7 +1,7 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Sets;
-import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.change.command.ReplayedCopies;
 import io.streamwright.reset.StartingPoint;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +56,7 @@ public final class RestoreOptions {
 
     /** Returns a copy that may read both the original and the copy of a replayed dead letter, which then counts twice. */
     public RestoreOptions acceptingReplayed() {
-        return accepting(ReplayLedger.COUNTED_TWICE);
+        return accepting(ReplayedCopies.COUNTED_TWICE);
     }
 
     /** Returns a copy that accepts what a refusal has said, by the name that it gives for {@code --accept}. */

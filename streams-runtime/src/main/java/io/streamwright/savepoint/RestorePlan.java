@@ -1,5 +1,6 @@
 package io.streamwright.savepoint;
 
+import io.streamwright.change.command.ReplayedCopies;
 import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -213,14 +214,14 @@ final class RestorePlan {
 
     /** Refuses to process replayed records twice, also those that other applications have added to the inputs. */
     private void checkReplayed(Optional<History> ofFormerId) {
-        if (options.accepted.contains(ReplayLedger.COUNTED_TWICE)) {
+        if (options.accepted.contains(ReplayedCopies.COUNTED_TWICE)) {
             return;
         }
         Rewind again = rewindOfInputs();
         inputs.checkCopies(again, isOwnState() ? Optional.of(positionIn(inputs.history())) : Optional.empty());
         ofFormerId.ifPresent(saved -> {
             ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                    .ifPresent(ledger -> ledger.checkRewind(check, saved, again, Optional.of(positionIn(saved))));
+                    .ifPresent(ledger -> new ReplayedCopies(ledger).checkRewind(check, saved, again, Optional.of(positionIn(saved))));
             saved.gap()
                     .ifPresent(gap ->
                             check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));

@@ -13,6 +13,7 @@ import io.streamwright.control.RepairMark;
 import io.streamwright.control.Rewind;
 import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.UnfinishedRepair;
 import io.streamwright.log.client.CommitResult;
 import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.EngineLog;
@@ -211,7 +212,7 @@ public record ApplicationLog(String id, EngineLog log, boolean mayBeRetired) imp
     /** Refuses an application whose repair has not finished, and returns the image of any other. */
     public DeploymentImage requireWholeState() {
         DeploymentImage image = readImage();
-        Optional<RepairMark> mark = RepairMark.find(log.topics(), id, image.deployment());
+        Optional<RepairMark> mark = UnfinishedRepair.find(log.topics(), id, image.deployment());
         if (mark.isPresent()) {
             throw new InvalidConfigurationException(mark.get().explain(id));
         }
@@ -232,7 +233,7 @@ public record ApplicationLog(String id, EngineLog log, boolean mayBeRetired) imp
     }
 
     public Optional<RepairMark> unfinished() {
-        return RepairMark.find(log.topics(), id, readImage().deployment());
+        return UnfinishedRepair.find(log.topics(), id, readImage().deployment());
     }
 
     /**

@@ -73,7 +73,7 @@ public final class History {
         this.clusterId = Suppliers.memoize(() -> application.log().clusterId().orElse(""));
         this.end = FIRST_POSITION
                 + Math.max(0, DeploymentTopic.highWatermark(application.log().topics(), application.id()));
-        this.ledger = new LedgerImport(application, image, end);
+        this.ledger = new LedgerImport(application.log(), application.id(), image.events(), image.inherited(), end);
         this.events = image.events().withLedger(ledger.unimported()).requireReadable();
         this.begin = events.begin().orElse(Rewind.NO_ENTRY);
         this.rewinds = events.rewinds();
@@ -232,13 +232,9 @@ public final class History {
     public boolean isOrdered(DeadLetterHeaders headers) {
         long position = startOf(headers);
         boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
-                || (position == LedgerTopic.HIDDEN && ledger.endOffset() > 0);
-        // Release 43e9629b names only an offset of the ledger, which has stood still since the import.
-        boolean mayBeLater = image.inherited().hasUnorderedLetters()
-                && headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
-                && !headers.text(DeadLetterHeaders.APPLICATION).isEmpty()
-                && Math.max(0, position) >= ledger.endOffset();
-        return rewinds.ceilingKey(position) == null || !(isHidden || mayBeLater);
+                || (position == LedgerTopic.HIDDEN && ledger.mayHaveEvents());
+        
+        return rewinds.ceilingKey(position) == null || !(isHidden || ledger.mayBeAfterImport(headers, position));
     }
 
     private static long number(DeadLetterHeaders headers, String name) {

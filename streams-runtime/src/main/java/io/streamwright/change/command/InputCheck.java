@@ -77,8 +77,8 @@ public final class InputCheck {
 
     /** Checks for the copies that earlier releases have replayed. Takes the position of the restored savepoint, if it has one. */
     public void checkCopies(Rewind rewind, Optional<Long> savepoint) {
-        new ReplayLedger(application.log(), application.id()).checkRewind(check, history, rewind, savepoint);
-        ReplayLedger.checkOthers(check, rewind);
+        new ReplayedCopies(new ReplayLedger(application.log(), application.id())).checkRewind(check, history, rewind, savepoint);
+        ReplayedCopies.checkOthers(check, rewind);
     }
 
     /**

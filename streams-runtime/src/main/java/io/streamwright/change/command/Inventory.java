@@ -11,6 +11,7 @@ import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.RepairMark;
 import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.UnfinishedRepair;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +77,7 @@ public record Inventory(
                 recorded,
                 OwnTopics.find(application, deployment, recorded, topicsOf(offsets.keySet()), inputs),
                 offsets,
-                RepairMark.find(application.log().topics(), application.id(), deployment));
+                UnfinishedRepair.find(application.log().topics(), application.id(), deployment));
     }
 
     /** A reset empties the deployment record. The history's copy holds until a task commits, which writes offset metadata. */

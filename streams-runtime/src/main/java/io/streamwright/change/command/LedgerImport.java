@@ -1,12 +1,15 @@
 package io.streamwright.change.command;
 
+import io.streamwright.log.client.DeadLetterHeaders;
+import org.apache.kafka.common.Uuid;
+import io.streamwright.control.Entry;
+import io.streamwright.log.client.EngineLog;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.streamwright.control.Event;
 import io.streamwright.control.Events;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
-import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.migration.LedgerTopic;
@@ -22,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Compares the {@link LedgerTopic}, where release 43e9629b kept its history, with the events that were imported from it. Immutable. */
 final class LedgerImport {
     private final Events known;
+private final Entry.Inherited inherited;
     private final List<Event> unwritten = new ArrayList<>();
     private final NavigableMap<Long, Long> firstPositionsByTimeMs = new TreeMap<>();
     private final long endOffset;
@@ -32,38 +36,39 @@ final class LedgerImport {
      *
      * @param present the position of something that happens now
      */
-    LedgerImport(ApplicationLog application, DeploymentImage image, long present) {
-        this.known = image.events().requireReadable();
-        LogAdmin topics = application.log().topics();
+    LedgerImport(EngineLog log, String applicationId, Events events, Entry.Inherited inherited, long present) {
+this.known = events.requireReadable();
+this.inherited = inherited;
+LogAdmin topics = log.topics();
         Optional<Long> importedEnd = known.importedEnd();
-        if (LedgerTopic.highWatermark(topics, application.id()) == LedgerTopic.HIDDEN) {
+        if (LedgerTopic.highWatermark(topics, applicationId) == LedgerTopic.HIDDEN) {
             this.endOffset = importedEnd.orElse(Rewind.NO_ENTRY);
             this.isIntact = true;
             return;
         }
-        TopicPartition ledger = LedgerTopic.of(application.id());
-        long presentEnd = LedgerTopic.endOffset(topics, application.id());
-        boolean exists = !application.partitionsOf(Set.of(ledger.topic())).isEmpty();
-        String presentId = exists ? application.topicId(ledger.topic()) : "";
+        TopicPartition ledger = LedgerTopic.of(applicationId);
+        long presentEnd = LedgerTopic.endOffset(topics, applicationId);
+        boolean exists = !topics.partitionCounts(Set.of(ledger.topic())).isEmpty();
+        String presentId = exists ? Origin.textOf(topics.topicIds(Set.of(ledger.topic())).getOrDefault(ledger.topic(), Uuid.ZERO_UUID)) : "";
         Optional<String> expectedId =
-                importedEnd.isPresent() ? known.ledgerId() : image.inherited().ledgerId();
-        boolean isInOrder = scan(application, presentEnd, new Event.Ledger(presentId), present);
+                importedEnd.isPresent() ? known.ledgerId() : inherited.ledgerId();
+        boolean isInOrder = scan(log, ledger, presentEnd, new Event.Ledger(presentId), present);
         if (importedEnd.isEmpty()) {
             unwritten.add(new Event.Imported(presentEnd));
         }
         this.endOffset = importedEnd.orElse(presentEnd);
         this.isIntact = isInOrder
-                && (presentEnd == 0 || application.hasStart(ledger))
+                && (presentEnd == 0 || topics.startOffsets(Set.of(ledger)).containsValue(0L))
                 && expectedId
                         .map(id -> exists && Origin.mayBeSame(id, presentId))
                         .orElse(true);
     }
 
     /** Returns false if an earlier release has rewound the application since the import, at no known position. */
-    private boolean scan(ApplicationLog application, long presentEnd, Event.Ledger identity, long present) {
+    private boolean scan(EngineLog log, TopicPartition ledger, long presentEnd, Event.Ledger identity, long present) {
         Optional<Long> importedEnd = known.importedEnd();
         boolean lacksIdentity = known.ledgerId().isEmpty();
-        return CommittedScan.scan(application.log(), LedgerTopic.of(application.id()), presentEnd, record -> {
+        return CommittedScan.scan(log, ledger, presentEnd, record -> {
             long position = record.offset() < importedEnd.orElse(Rewind.NO_ENTRY) ? record.offset() : present;
             firstPositionsByTimeMs.merge(record.timestamp(), position, Math::min);
             Optional<Event.Former> event = OlderEvents.inLedger(record);
@@ -83,9 +88,18 @@ final class LedgerImport {
         return isIntact;
     }
 
-    /** Returns the end of the ledger's part of the history; {@link Rewind#NO_ENTRY} if the ACLs hide that. */
-    long endOffset() {
-        return endOffset;
+    /**
+     * Returns whether a dead letter that names only an offset of the ledger may be from any time since the import. The ledger has stood still
+     * since then, so those of a later run of release 43e9629b look like earlier ones.
+     */
+    boolean mayBeAfterImport(DeadLetterHeaders headers, long position) {
+    return inherited.hasUnorderedLetters() && headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
+    && !headers.text(DeadLetterHeaders.APPLICATION).isEmpty() && Math.max(0, position) >= endOffset;
+    }
+
+    /** Returns whether the ledger has a part of the history, or the ACLs hide that. */
+    boolean mayHaveEvents() {
+    return endOffset > 0;
     }
 
     /** Returns the events that complete the import. */

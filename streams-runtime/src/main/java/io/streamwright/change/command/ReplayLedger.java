@@ -25,14 +25,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 /**
  * The records that earlier releases have replayed by appending them to their topics. Immutable.
  *
- * <p>A replay into an input cannot be undone, so a rewind that reads both original and copy needs the user's consent.
- *
  * <p>A value is {@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY}, or empty in the first of those releases. The key
  * is the record's input id, followed in an internal topic by the position of the last rewind, if any, to survive compaction.
  */
 public final class ReplayLedger {
-    /** Accepts that replayed records count twice. No topic or store can have this name. */
-    public static final String COUNTED_TWICE = "replayed records";
 
     private static final String COPY = "copy";
 
@@ -91,55 +87,19 @@ public final class ReplayLedger {
                 origin));
     }
 
-    public void forEach(Consumer<Copy> visitor) {
+    public String applicationId() {
+return applicationId;
+}
+
+public void forEach(Consumer<Copy> visitor) {
         CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
             copyIn(entry).ifPresent(visitor);
             return true;
         });
     }
 
-    private long count(Predicate<Copy> filter) {
-        var count = new AtomicLong();
-        forEach(copy -> count.addAndGet(filter.test(copy) ? 1 : 0));
-        return count.get();
-    }
 
-    /**
-     * Refuses if replayed records would be processed as both original and copy.
-     *
-     * @param history that of the ledger's application
-     * @param inputs the input that is read again
-     * @param savepoint the offset at which the restored state was saved; empty for a reset
-     */
-    public void checkRewind(Preflight check, History history, Rewind inputs, Optional<Long> savepoint) {
-        long count = count(copy -> copy.origin
-                // A call that is pending in the savepoint is repeated although its input is not read again.
-                .map(origin -> !history.isInternal(origin)
-                        && (inputs.repeats(origin, false)
-                                || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY) && !history.isUndone(origin))))
-                .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)));
-        refuse(check, count);
-    }
 
-    /** Refuses if another application has replayed records that are read again, as far as the ACLs show. */
-    static void checkOthers(Preflight check, Rewind inputs) {
-        ApplicationLog application = check.application();
-        LedgerTopic.applicationIds(application.log().topics()).stream()
-                .filter(id -> !id.equals(application.id()) && !inputs.ranges().isEmpty())
-                .flatMap(id -> ofOther(application.log(), id).stream())
-                .forEach(other -> other.refuse(check, other.countOriginalsIn(inputs)));
-    }
 
-    private long countOriginalsIn(Rewind inputs) {
-        return count(copy ->
-                copy.origin.filter(origin -> inputs.repeats(origin, false)).isPresent());
-    }
 
-    private void refuse(Preflight check, long count) {
-        if (count > 0) {
-            check.refuse("up to " + count + " replayed dead letters of application " + applicationId
-                    + " would count twice, since the input has both the original and its copy. Go back only to a"
-                    + " point after the originals, or accept that with --accept-replayed");
-        }
-    }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.change.deploy;
 
+import io.streamwright.control.topic.UnfinishedRepair;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -198,7 +199,7 @@ public final class DeploymentCheck {
             convert();
         }
         if (!isCheckedSinceJoin) { // a command may have begun since the verification
-            RepairMark.refuseStart(topics, applicationId, Deployment.EMPTY);
+            UnfinishedRepair.refuseStart(topics, applicationId, Deployment.EMPTY);
             isCheckedSinceJoin = true;
         }
         if (needsAgeLimits) { // only now do the new topics exist

@@ -8,10 +8,10 @@ import com.google.common.collect.Streams;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.RepairMark;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.UnfinishedRepair;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.topology.Blueprint;
@@ -65,7 +65,7 @@ final class LogFacts {
         this.image = image;
         this.committed = Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
         Supplier<Set<String>> listed = Suppliers.memoize(topics::names);
-        RepairMark.refuseStart(committed, listed, applicationId, image.deployment());
+        UnfinishedRepair.refuseStart(committed, listed, applicationId, image.deployment());
         this.existing = existingTopics(topics, listed.get(), image.deployment().descriptions());
         List<String> ofStores =
                 declared.stores().values().stream().map(DeclaredStore::topic).toList();

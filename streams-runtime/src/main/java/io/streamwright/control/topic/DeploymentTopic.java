@@ -6,7 +6,6 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.Subscription;
 import io.streamwright.control.Entry;
 import io.streamwright.control.Event;
-import io.streamwright.control.RepairMark;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
@@ -16,6 +15,7 @@ import io.streamwright.log.client.TopicCreation;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.migration.LedgerTopic;
+import io.streamwright.migration.MarkTopic;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ public record DeploymentTopic(EngineLog log, String applicationId) {
         return Set.of(
                 nameFor(applicationId),
                 applicationId + Subscription.REPLAYS_TOPIC_SUFFIX,
-                RepairMark.formerTopicOf(applicationId));
+                MarkTopic.nameFor(applicationId));
     }
 
     public static TopicPartition partitionOf(String applicationId) {
