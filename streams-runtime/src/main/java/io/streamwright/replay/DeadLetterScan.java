@@ -10,7 +10,7 @@ import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.migration.ReplayLedger;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.replay.DigestTable;

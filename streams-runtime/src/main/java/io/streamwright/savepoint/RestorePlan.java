@@ -1,6 +1,5 @@
 package io.streamwright.savepoint;
 
-import io.streamwright.change.command.ReplayedCopies;
 import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -19,11 +18,12 @@ import io.streamwright.change.command.OwnTopics;
 import io.streamwright.change.command.Preflight;
 import io.streamwright.change.command.Question;
 import io.streamwright.change.command.Repair;
-import io.streamwright.change.command.ReplayLedger;
+import io.streamwright.change.command.ReplayedCopies;
 import io.streamwright.change.shadow.Copies;
 import io.streamwright.control.Origin;
 import io.streamwright.control.Rewind;
 import io.streamwright.log.client.LogAdmin;
+import io.streamwright.migration.ReplayLedger;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.start.Offsets;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -221,7 +221,8 @@ final class RestorePlan {
         inputs.checkCopies(again, isOwnState() ? Optional.of(positionIn(inputs.history())) : Optional.empty());
         ofFormerId.ifPresent(saved -> {
             ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                    .ifPresent(ledger -> new ReplayedCopies(ledger).checkRewind(check, saved, again, Optional.of(positionIn(saved))));
+                    .ifPresent(ledger -> new ReplayedCopies(ledger)
+                            .checkRewind(check, saved, again, Optional.of(positionIn(saved))));
             saved.gap()
                     .ifPresent(gap ->
                             check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));

@@ -1,5 +1,6 @@
 package io.streamwright.change.command;
 
+import io.streamwright.migration.LedgerImport;
 import static io.streamwright.control.Events.FIRST_POSITION;
 import static java.util.Objects.requireNonNullElse;
 

@@ -1,5 +1,6 @@
 package io.streamwright.change.command;
 
+import io.streamwright.migration.ReplayLedger;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;

@@ -1,8 +1,9 @@
 package io.streamwright.change.command;
 
 import io.streamwright.control.Rewind;
-import java.util.Optional;
 import io.streamwright.migration.LedgerTopic;
+import io.streamwright.migration.ReplayLedger;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -34,7 +35,8 @@ public record ReplayedCopies(ReplayLedger ledger) {
         LedgerTopic.applicationIds(application.log().topics()).stream()
                 .filter(id -> !id.equals(application.id()) && !inputs.ranges().isEmpty())
                 .flatMap(id -> ReplayLedger.ofOther(application.log(), id).stream())
-                .map(ReplayedCopies::new).forEach(other -> other.refuse(check, other.countOriginalsIn(inputs)));
+                .map(ReplayedCopies::new)
+                .forEach(other -> other.refuse(check, other.countOriginalsIn(inputs)));
     }
 
     private long countOriginalsIn(Rewind inputs) {

@@ -1,4 +1,4 @@
-package io.streamwright.change.command;
+package io.streamwright.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -6,19 +6,14 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Splitter;
 import com.google.common.hash.HashCode;
 import io.streamwright.control.Origin;
-import io.streamwright.control.Rewind;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.EngineLog;
-import io.streamwright.migration.LedgerTopic;
-import io.streamwright.migration.OlderEvents;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -88,18 +83,13 @@ public final class ReplayLedger {
     }
 
     public String applicationId() {
-return applicationId;
-}
+        return applicationId;
+    }
 
-public void forEach(Consumer<Copy> visitor) {
+    public void forEach(Consumer<Copy> visitor) {
         CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
             copyIn(entry).ifPresent(visitor);
             return true;
         });
     }
-
-
-
-
-
 }
