@@ -24,7 +24,7 @@ public final class Subscription {
      */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
-    /** The name suffix of the topic that lists the replays of earlier releases. It outlasts resets, as their copies in the input do. */
+    /** The name suffix of the topic that lists the records that were replayed as copies in the input. It outlasts resets, as those do. */
     public static final String REPLAY_TOPIC_SUFFIX = "-streamwright-replayed";
 
     /** The name suffix of the topic through which dead letters return to their tasks. */

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
  * @param sizedBy for each input of its tasks, the source topics and explicitly sized topics whose highest partition count it has
  * @param keyedBy the inputs whose records reach the store
  * @param windowBytes how many bytes at the end of a row's key are windows that the partitioner has not seen
- * @param windowedInputs the same for the keys of those inputs in {@code keyedBy} that have such windows; empty in earlier releases
+ * @param windowedInputs the same for the keys of those inputs in {@code keyedBy} that have such windows; empty if they are not on record
  * @param subscribers for the subscriptions of a foreign-key join, a store of the left table. For a combined topic, the store of
  *     its aggregation. Otherwise empty
  * @param laterStores for calls and delayed records, the stores that their results reach without a repartition
  * @param retentionMs of a window or session store
- * @param isDeclared false in the records of earlier releases, whose kind {@code RecordedKinds} must complete
+ * @param isDeclared false if the kind is coarse, and {@code RecordedKinds} must complete it
  */
 public record Partitioning(
         RowKind kind,
@@ -64,7 +64,7 @@ public record Partitioning(
 
     /**
      * Returns how many bytes at the end of an input's keys are windows that the partitioner has not seen; 0 if its keys reach no store.
-     * Earlier releases have recorded only the keys of the stores. The shortest of those count, since later stores may add windows.
+     * If only the keys of the stores are on record, the shortest of those count, since later stores may add windows.
      */
     public static int windowBytesOf(String input, Collection<StateDescription> stores) {
         return stores.stream()

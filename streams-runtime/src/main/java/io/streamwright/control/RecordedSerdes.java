@@ -35,7 +35,7 @@ public record RecordedSerdes(
         windowBytes = ImmutableSortedMap.copyOf(Maps.filterValues(windowBytes, bytes -> bytes > 0));
     }
 
-    /** For calls and timers, earlier releases use {@code key.type} for the store's own keys. */
+    /** For calls and timers, {@code key.type} stands for the store's own keys, and not for those that they hold. */
     public static String keyField(RowKind kind, String part) {
         return field("key", kind == RowKind.CALLS || kind.hasTimers() ? "held" : part);
     }

@@ -1,6 +1,5 @@
 package io.streamwright.control;
 
-
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
@@ -28,8 +27,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param routable the inputs to which the application may write through a topic name extractor, if it has several. A shadow has their copies here
  * @param globals the topics of its global stores
  * @param common its {@code topic.} settings, without the prefix
- * @param isComplete false if the list was derived from what Kafka Streams or an earlier release has left
- * @param ignoresPartitioner whether its keys are placed by their hash even if {@code partitioner.class} is set, as in earlier releases
+ * @param isComplete false if the list was derived from the stores or offsets, as after Kafka Streams
+ * @param ignoresPartitioner whether its keys are placed by their hash even if {@code partitioner.class} is set, because its rows were
  */
 public record RecordedTopics(
         Map<String, Map<String, String>> internal,

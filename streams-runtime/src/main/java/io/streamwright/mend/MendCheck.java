@@ -73,7 +73,7 @@ record MendCheck(ApplicationLog application, StreamsConfig settings, Set<String>
 
     private static String unknown(String output, Deployment recorded) {
         return recorded.outputTopics().isEmpty()
-                ? "it has recorded no output of a table. It must run on this release, and be allowed to write its deployment topic"
+                ? "it has recorded no output of a table. It must have run, and be allowed to write its deployment topic"
                 : "topic " + output + " is no output of a table. Those are "
                         + recorded.outputTopics().keySet();
     }

@@ -124,8 +124,7 @@ final class MendSteps implements AutoCloseable {
                 throw stalled(
                         answers.areComplete()
                                 ? answers.toString()
-                                : answers
-                                        + ". A task answers only if it runs on this release, and is not restoring, failing or paused");
+                                : answers + ". A task answers only if it is not restoring, failing or paused");
             }
             time.sleepMs(pollMs);
         }

@@ -108,7 +108,7 @@ public final class DeadLetter {
                 .orElse(Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.OFFSET)), -1L));
     }
 
-    /** Returns when the record failed. The dead letters of Kafka Streams and of earlier releases have only their own timestamp. */
+    /** Returns when the record failed. If no header says that, as with Kafka Streams, it is its own timestamp. */
     public Instant failureTime() {
         return Instant.ofEpochMilli(
                 Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.TIME)), record.timestamp()));
@@ -119,12 +119,12 @@ public final class DeadLetter {
         return headers.text(DeadLetterHeaders.EXCEPTION) + ": " + headers.text(DeadLetterHeaders.MESSAGE);
     }
 
-    /** Returns the name of the node that failed; empty in the dead letters of Kafka Streams and of earlier releases. */
+    /** Returns the name of the node that failed; empty if no header has it, as with Kafka Streams. */
     public String operator() {
         return headers.text(DeadLetterHeaders.OPERATOR);
     }
 
-    /** Returns the id of the application that wrote it; empty in the dead letters of Kafka Streams and of earlier releases. */
+    /** Returns the id of the application that wrote it; empty if no header has it, as with Kafka Streams. */
     public String application() {
         return headers.text(DeadLetterHeaders.APPLICATION);
     }

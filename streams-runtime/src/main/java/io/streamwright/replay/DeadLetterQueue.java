@@ -69,8 +69,8 @@ import org.slf4j.LoggerFactory;
  * <p>A replay repairs a skipped update of a table in an aggregation, if any step has failed from the nearest stores before it up to its
  * adder, and in a foreign-key join behind one of its topics. Any other store needs a rebuild.
  *
- * <p>An aggregation has no note of a skipped update if it has no changelog, if the ACLs deny the topic of notes, or if Kafka Streams or an
- * earlier release has skipped it. Nor has it for a step before its repartition topic if its rows come, without a store between, from a
+ * <p>An aggregation has no note of a skipped update if it has no changelog, if the ACLs deny the topic of notes, or if the skip left none,
+ * as in Kafka Streams. Nor has it for a step before its repartition topic if its rows come, without a store between, from a
  * transformer with stores or a join whose sides derive from one table. Its row's next update then subtracts a value that was never added. A
  * replay makes up for that if the dead letter has both values, but comes after the later updates. A map or set must then be rebuilt. A note
  * behind the topic is found by the bytes of the value, so the grouping's serde must write equal values alike.
@@ -87,7 +87,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>So that a replay undoes no edit, the state keeps hashes of the last 500 edited keys of each store and of the last
  * 4,000 erased keys, or half as many with schema ids. Records from before older edits are {@code UNORDERED}, as are
- * those whose key differs from an edited one only in its schema id. A reset, or running an earlier release, removes
+ * those whose key differs from an edited one only in its schema id. A reset removes
  * these hashes, and the notes of rebuilds. {@code replay} then warns about the dead letters from before.
  *
  * <p>An erasure is compared with the record's own key. A store behind a repartition or of your processor may take its

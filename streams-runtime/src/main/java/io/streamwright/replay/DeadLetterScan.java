@@ -10,7 +10,6 @@ import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.change.command.Preflight;
-import io.streamwright.migration.ReplayLedger;
 import io.streamwright.change.deploy.RecordedIds;
 import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.replay.DigestTable;
@@ -29,6 +28,7 @@ import io.streamwright.log.client.HeldRecord;
 import io.streamwright.log.client.LogAdmin;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.migration.LedgerTopic;
+import io.streamwright.migration.ReplayLedger;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.task.sink.ReplayedRows;
 import io.streamwright.task.sink.TaskSink;
@@ -158,7 +158,7 @@ final class DeadLetterScan {
         decideAll(new ReplayTopic(application.id()).states(application.log(), replaysEndOffset));
     }
 
-    /** Notes the records that earlier releases have appended to their topics. */
+    /** Notes the records that replays have appended to their topics. */
     private void decideFormerCopies(Set<String> otherApplications) {
         ledger.forEach(copy -> {
             if (copy.origin().map(origin -> !history.isInternal(origin)).orElse(true)) {
@@ -331,7 +331,7 @@ final class DeadLetterScan {
         if (failed.equals("derived") && deadLetter.held().isEmpty()) {
             return Status.DERIVED;
         }
-        // Earlier releases wrote a failed result without key and value, but with the position of its last input.
+        // Without that header, a failed result has no key and value, but the position of its last input.
         if (deadLetter.source().isEmpty()
                 || (failed.isEmpty()
                         && deadLetter.record().key() == null
@@ -400,7 +400,7 @@ final class DeadLetterScan {
         List<LogRecord> found = new ArrayList<>();
         CommittedScan.scan(application.log(), source, offset, Math.min(stableOffset(source), offset + 1), found::add);
         // Either timestamp may be the failed one: an extractor can differ from the first, and the second is the
-        // broker's in some dead letters of earlier releases.
+        // broker's if the dead letter has no header for it.
         return found.stream()
                 .filter(record -> record.offset() == offset)
                 .filter(record -> Stream.of(record.timestamp(), deadLetter.timestamp())

@@ -127,12 +127,12 @@ final class LaterChanges {
             warnings.add(
                     "a savepoint was restored since records of topic "
                             + deadLetter.source().orElseThrow().topic()
-                            + " failed, and a reset or an earlier release may have left no note of its edits."
+                            + " failed, and there may be no note of its edits."
                             + " If it was edited, a replay can bring back erased keys and former rows: leave their dead letters out, or repeat the edit");
         }
         if (!aggregations.isEmpty() && isUnnoted) {
             warnings.add(
-                    "an earlier release has run since updates of a table were skipped. If it has rebuilt stores "
+                    "rebuilds were not noted for a time since updates of a table were skipped. If one has concerned stores "
                             + Builds.namesIn(aggregations)
                             + ", they get those updates twice: leave them out with --since, or rename the stores afterwards to rebuild them");
         }

@@ -38,7 +38,7 @@ record RescaleSavepoints(Path directory, ApplicationLog application) {
                         + " lacks its savepoint. Run that command again, with the same directory")));
     }
 
-    /** The mark of an earlier release names no savepoint. But one with other input offsets is that of an earlier rescale. */
+    /** A mark need not name its savepoint. But one with other input offsets is that of an earlier rescale. */
     private boolean isCurrent(Savepoint savepoint) {
         Map<TopicPartition, OffsetAndMetadata> offsets = application.offsets();
         return savepoint.manifest.topics(SavedTopic.Role.INPUT).stream()

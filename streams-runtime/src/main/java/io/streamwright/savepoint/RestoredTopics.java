@@ -149,7 +149,7 @@ final class RestoredTopics {
         return chosen;
     }
 
-    /** Earlier releases recorded no settings. These keep at least what the application's own would. */
+    /** For a topic whose settings were not saved. These keep at least what the application's own would. */
     private Map<String, String> derivedSettings(String name, SavedTopic saved) {
         var standard = new InternalTopicSettings(creation.common());
         if (saved.role() == Role.REPARTITION) {

@@ -50,8 +50,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *       transactions.
  *   <li>A missed deletion is only a warning for a table that was edited, or whose keys may differ from those of its
  *       input.
- *   <li>Backups of earlier releases and of Kafka Streams do not tell tables from streams. Their inputs count as
- *       streams, unless the application has since run on this release.
+ *   <li>Backups without recorded inputs, such as those of Kafka Streams, do not tell tables from streams. Their inputs count as
+ *       streams, unless the application has since recorded them.
  *   <li>If the group's offsets had expired at the backup, the user must choose where to start.
  * </ul>
  */

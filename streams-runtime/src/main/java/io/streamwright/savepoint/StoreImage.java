@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Interprets the saved changelog of a store, or the unread records of a repartition topic.
  *
  * @param selected the only {@linkplain HeldData#parts part} to read or change; empty for all
- * @param hasKnownValues false if an earlier release has not recorded their format
+ * @param hasKnownValues false if their format is not on record
  */
 record StoreImage(
         Path directory,

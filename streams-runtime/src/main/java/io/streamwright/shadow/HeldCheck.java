@@ -62,7 +62,7 @@ record HeldCheck(Party original, Party shadow) {
             check.ask(
                     answer,
                     "the tasks that read " + unread
-                            + " may hold records back, and their stores cannot be compared: they are custom stores or too large, or their instances run an earlier release"
+                            + " may hold records back, and their stores cannot be compared: they are custom stores or too large, or their instances report no checksum"
                             + RISK);
         } else if (sum(theirs) != sum(own)) {
             check.ask(

@@ -74,7 +74,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                     check,
                     FormerInputs.adoptedBeyond(own.descriptions(), theirs.descriptions()),
                     "the shadow may lack rows of the original's stores ",
-                    ": their past inputs are not on record, as with Kafka Streams or an earlier release. Check with compare that only the intended results differ. A new savepoint under this release avoids the question, but also carries over wrong rows");
+                    ": their past inputs are not on record, as with Kafka Streams. Check with compare that only the intended results differ. A new savepoint, after the original has recorded them, avoids the question, but also carries over wrong rows");
         }
     }
 
@@ -238,7 +238,7 @@ record StateCheck(Party original, Party shadow, ShadowRecord record, Deployment 
                                 .entrySet());
     }
 
-    /** If an earlier release has started the shadow, only the original's stores can have been in its savepoint. */
+    /** If the shadow's beginning does not tell its partial inputs, only the original's stores can have been in its savepoint. */
     private Set<String> unrecordedGaps() {
         if (!record.beginning().hasState() || record.beginning().partialInputs().isPresent()) {
             return Set.of();

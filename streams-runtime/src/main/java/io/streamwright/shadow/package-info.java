@@ -56,13 +56,13 @@
  * <ul>
  *   <li>A switch asks {@code partial-state} if a source has a pattern and the shadow began without a savepoint, or if a stream that feeds a store was
  *       compacted after the shadow had read it. To find that out, it may fetch all input since the shadow's start again, before it stops anything.
- *   <li>If the stores come from Kafka Streams or an earlier release, their past inputs are not on record. A switch then warns, unless the shadow has a
- *       savepoint from after the original's first start with this release. It asks {@code partial-state} if an output of a stream, or a table that
+ *   <li>The past inputs of adopted stores, such as those of Kafka Streams, are not on record. A switch then warns, unless the shadow has a
+ *       savepoint from after their adoption. It asks {@code partial-state} if an output of a stream, or a table that
  *       it corrects, may depend on a store. Compare the outputs, and then accept it.
  *   <li>It asks {@code wall-clock} if {@code suppress} follows a join or suppression of windows, or if a stateful processor can get its records in
  *       another order. That is harmless if the processor holds no result back.
  *   <li>It asks {@code other-windows} if several operators have the same windows and unnamed stores, or if it cannot compare the records that are held
- *       back. That happens with a custom store, on an earlier release, and if a task holds over 100,000 records or 64 MiB outside time windows.
+ *       back. That happens with a custom store, and if a task holds over 100,000 records or 64 MiB outside time windows.
  * </ul>
  *
  * <h2>Corrections after a savepoint</h2>

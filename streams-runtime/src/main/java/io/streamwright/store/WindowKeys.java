@@ -90,7 +90,8 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     @Override
     public long changelogTimestamp(StoreWrite write, ValueLayout values) {
         if (isEmitted(write)) {
-            // The store's newest timestamp, because earlier releases derive their stream time from all records.
+            // The store's newest timestamp, so that this record does not move the stream time of a reader that takes it
+            // for a row.
             return header().newestMs() >= 0 ? header().newestMs() : Math.max(0, write.timestamp());
         }
         return StoreKeys.super.changelogTimestamp(write, values);

@@ -54,8 +54,8 @@ import org.apache.kafka.common.serialization.Serdes;
  * <p>There is no transaction on the log, but the writes of a batch and the offset after it are committed atomically. The
  * offsets are in a store of their own, one on disk and one on the heap, so that they last as long as the entries.
  *
- * <p>A store's serdes get the name of its source topic, as in Kafka Streams, and a mark beside its offsets says so. Earlier releases
- * passed the name of a changelog. The bytes of keys can depend on that name, so a store with offsets and no mark keeps it.
+ * <p>A store's serdes get the name of its source topic, as in Kafka Streams, and a mark beside its offsets says so. A store
+ * with offsets and no mark was loaded under the name of a changelog. The bytes of keys can depend on that name, so it keeps it.
  *
  * <p>Owner: the loop that reads global topics. {@link #readOnly} alone may be called by any thread.
  */
@@ -73,7 +73,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     private final TaskContext context;
     private final Map<String, StoreFeed> feeds = new LinkedHashMap<>();
     private final Map<String, KeyValueStore<String, Long>> positions = new HashMap<>();
-    /** The topic names for the serdes, except of the stores that keep those of an earlier release. */
+    /** The topic names for the serdes, except of the stores that keep that of a changelog. */
     private final Map<String, String> sourceTopics = new HashMap<>();
 
     /** The committed position in each partition. */
@@ -129,7 +129,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         }
     }
 
-    /** Opens the stores, and again if their offsets show that some must keep the topic name of an earlier release. */
+    /** Opens the stores, and again if their offsets show that some must keep the name of a changelog. */
     private TaskContext open(Supplier<TaskContext> opening, Map<String, StoreLocation> locations) {
         TaskContext first = opening.get();
         try {

@@ -121,7 +121,7 @@ final class TaskOffsets {
             hasReportedCompactTimes = true;
             LOG.warn(
                     "task {} commits its times in a compact form, because they take {} characters; read \"Offset metadata\""
-                            + " in docs/operate/kafka.md before Kafka Streams or an older version runs it",
+                            + " in docs/operate/kafka.md before Kafka Streams runs it",
                     context.environment().taskId(),
                     metadata.length());
         }

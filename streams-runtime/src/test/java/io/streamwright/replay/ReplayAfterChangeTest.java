@@ -335,7 +335,7 @@ final class ReplayAfterChangeTest {
         replay();
 
         assertThat(warnings)
-                .anyMatch(warning -> warning.contains("If it has rebuilt stores [total]"))
+                .anyMatch(warning -> warning.contains("If one has concerned stores [total]"))
                 .anyMatch(warning -> warning.contains("no note of its edits"));
         run(topology);
         skip("adder", topology, "d", "100");
@@ -343,7 +343,7 @@ final class ReplayAfterChangeTest {
                 tool.create(directory.resolve("new")), RestoreOptions.defaults().overwriting());
         warnings.clear();
         assertThat(replay()).isOne();
-        assertThat(warnings).noneMatch(warning -> warning.contains("earlier release"));
+        assertThat(warnings).noneMatch(warning -> warning.contains("were not noted"));
         EditMarks marks = new DeploymentTopic(harness.log(), "app")
                 .read()
                 .deployment()

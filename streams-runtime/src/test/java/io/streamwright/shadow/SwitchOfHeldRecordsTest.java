@@ -388,7 +388,7 @@ final class SwitchOfHeldRecordsTest extends SwitchFixture {
                 "lastCommittedOffsets",
                 withoutChecksums);
 
-        assertAsks("other-windows", "an earlier release");
+        assertAsks("other-windows", "report no checksum");
     }
 
     private static void keepWindows(StreamsBuilder builder) {

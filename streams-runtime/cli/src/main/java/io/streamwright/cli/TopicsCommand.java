@@ -95,7 +95,7 @@ final class TopicsCommand {
 
     @Command(
             header =
-                    "Applies the retention and compaction settings that an older version ignored. This deletes records.")
+                    "Applies the retention and compaction settings that were stored but are not in effect. This deletes records.")
     void confirm(@Mixin TopicArgument topic, @Mixin LogOptions options) {
         try (EngineLog log = options.open()) {
             log.topics().confirmConfig(topic.existingIn(log.topics()).name());

@@ -106,7 +106,7 @@ record TableMirror<K, V>(TableName name, Columns<K> key, Columns<V> value, boole
         }
     }
 
-    /** Earlier releases left instants to the session's zone, so the keys that they wrote differ from today's. */
+    /** Instants in a table without a recorded zone were left to the session's, so their keys differ from those that are written now. */
     private void checkZone(BoundColumn<?> column, Dialect dialect, TableIdentity table) {
         if (column.isLocalTime() && column.stored().storage() == TableColumn.Storage.ZONED_TIME) {
             throw unfit(

@@ -1,6 +1,5 @@
 package io.streamwright.change.command;
 
-import io.streamwright.migration.LedgerImport;
 import static io.streamwright.control.Events.FIRST_POSITION;
 import static java.util.Objects.requireNonNullElse;
 
@@ -21,6 +20,7 @@ import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.migration.LedgerImport;
 import io.streamwright.migration.LedgerTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * during a savepoint, its dead letters behind the {@link OutputEnds} come after that. All commands
  * write under one transactional id, so one that opens its writer before it reads commits only if nothing was added meanwhile.
  *
- * <p>Release 43e9629b kept such entries in the {@link LedgerTopic}. They come first, with their offsets there as positions, and the
+ * <p>The {@link LedgerTopic} may have such entries too. They come first, with their offsets there as positions, and the
  * first command that appends imports them.
  */
 public final class History {
@@ -142,7 +142,7 @@ public final class History {
         return hasGap
                 ? Optional.of("the history of application " + application.id() + " has lost entries: topic " + topic()
                         + " or " + LedgerTopic.of(application.id()).topic()
-                        + " was deleted, truncated or copied, or an earlier release has run a command without them")
+                        + " was deleted, truncated or copied, or a command has run without them")
                 : Optional.empty();
     }
 
@@ -172,8 +172,9 @@ public final class History {
         return gap().or(() -> isOrdered(headers)
                 ? Optional.empty()
                 : Optional.of(
-                        "some dead letters do not show whether they precede a restore or reset: an earlier release"
-                                + " has run since, or the application lacked DESCRIBE on the topics " + application.id()
+                        "some dead letters do not show whether they precede a restore or reset: they name no position"
+                                + " in this history, or the application lacked DESCRIBE on the topics "
+                                + application.id()
                                 + "-streamwright-*"));
     }
 
@@ -234,7 +235,7 @@ public final class History {
         long position = startOf(headers);
         boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
                 || (position == LedgerTopic.HIDDEN && ledger.mayHaveEvents());
-        
+
         return rewinds.ceilingKey(position) == null || !(isHidden || ledger.mayBeAfterImport(headers, position));
     }
 
@@ -298,7 +299,7 @@ public final class History {
         return false;
     }
 
-    /** Returns the position of a savepoint's entry; empty for one of an earlier release or another log. */
+    /** Returns the position of a savepoint's entry; empty for one that it lacks, such as that of another log. */
     public Optional<Long> savepoint(long createdMs) {
         return events.savepoint(createdMs);
     }

@@ -1,6 +1,5 @@
 package io.streamwright.change.command;
 
-import io.streamwright.migration.ReplayLedger;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
@@ -18,6 +17,7 @@ import io.streamwright.control.StateDescription;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.migration.ReplayLedger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class InputCheck {
         application.log().topics().partitionCounts(inventory.inputs()).forEach(this::findGrowth);
     }
 
-    /** Only the stores' descriptions show that a topic was grown by hand or by an earlier release. A reset deletes them. */
+    /** Only the stores' descriptions show that a topic was grown without an event. A reset deletes them. */
     private void findGrowth(String input, int count) {
         boolean isInHistory =
                 history.grownInputs().stream().anyMatch(grown -> grown.topic().equals(input));
@@ -76,9 +76,10 @@ public final class InputCheck {
         return history;
     }
 
-    /** Checks for the copies that earlier releases have replayed. Takes the position of the restored savepoint, if it has one. */
+    /** Checks for the copies that replays have appended to inputs. Takes the position of the restored savepoint, if it has one. */
     public void checkCopies(Rewind rewind, Optional<Long> savepoint) {
-        new ReplayedCopies(new ReplayLedger(application.log(), application.id())).checkRewind(check, history, rewind, savepoint);
+        new ReplayedCopies(new ReplayLedger(application.log(), application.id()))
+                .checkRewind(check, history, rewind, savepoint);
         ReplayedCopies.checkOthers(check, rewind);
     }
 
@@ -97,7 +98,7 @@ public final class InputCheck {
                 || (isUnrecorded && history.isIntermediate(input));
         boolean mayBeWritten = records.stream().anyMatch(topics -> topics.mayWrite(input))
                 || (isUnrecorded && hasState && hasOtherInputMoved);
-        // Every release writes in transactions, but Kafka Streams, which records no inputs, need not.
+        // Streamwright writes in transactions, but Kafka Streams, which records no inputs, need not.
         if ((isWritten || mayBeWritten)
                 && hasRecords(from)
                 && (isWritten || recorded.inputs().isEmpty() || mayHaveTransactions(from))) {

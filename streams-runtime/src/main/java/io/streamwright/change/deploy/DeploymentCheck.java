@@ -1,6 +1,5 @@
 package io.streamwright.change.deploy;
 
-import io.streamwright.control.topic.UnfinishedRepair;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -16,11 +15,11 @@ import io.streamwright.control.Entry;
 import io.streamwright.control.Fill;
 import io.streamwright.control.RecordedFill;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.RepairMark;
 import io.streamwright.control.TableOutput;
 import io.streamwright.control.topic.DeploymentImage;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.control.topic.DeploymentWriter;
+import io.streamwright.control.topic.UnfinishedRepair;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
@@ -149,10 +148,11 @@ public final class DeploymentCheck {
         ignoresPartitioner = OutputPartitioner.isCustom(config) && declared.mustKeepHash(decision.before());
         if (ignoresPartitioner) {
             decision.report()
-                    .warning("setting partitioner.class has no effect: an earlier release ignored it, and placed the"
-                            + " rows of stores by the hash of their keys. Remove it, or reset the application with --to-earliest. If it chooses"
-                            + " the same partitions for those keys, list it once in "
-                            + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
+                    .warning(
+                            "setting partitioner.class has no effect: the application has run without it, and placed the"
+                                    + " rows of stores by the hash of their keys. Remove it, or reset the application with --to-earliest. If it chooses"
+                                    + " the same partitions for those keys, list it once in "
+                                    + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
         }
         return decision.report();
     }

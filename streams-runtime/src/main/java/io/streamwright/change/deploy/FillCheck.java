@@ -160,7 +160,7 @@ final class FillCheck {
                 .toList();
     }
 
-    /** Kafka Streams and the first release kept no record, so the changelogs must tell which stores they had. */
+    /** Without a record, as after Kafka Streams, the changelogs must tell which stores there were. */
     private StoreChanges changes(Map<String, StateDescription> now) {
         Multimap<String, String> consumed = facts.consumed();
         Map<String, StateDescription> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));

@@ -47,7 +47,7 @@ record MissedInput(Declaration declared, LogFacts facts) {
         return orphan.notes()
                 .stoppedAt()
                 .map(positions -> !Objects.equals(positions.get(topic), positionOf(topic)))
-                // An earlier release has noted no offsets.
+                // Without its offsets, any store that went on reading the topic counts.
                 .orElseGet(() -> facts.recorded().storesInUse().values().stream()
                         .anyMatch(other -> other.sources().contains(topic)));
     }

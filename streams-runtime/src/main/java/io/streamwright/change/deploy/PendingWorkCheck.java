@@ -82,7 +82,7 @@ record PendingWorkCheck(EngineLog log, String applicationId, OpenTransactions tr
     }
 
     private List<RowKind> kindsOfWorkIn(String name, StateDescription store) {
-        // Earlier releases recorded no emit strategy, but committed how far they had closed the windows.
+        // If the emit strategy is not on record, the offsets still tell how far the windows were closed.
         boolean emitsOnClose = store.emitsOnClose()
                 || log.topics().lastCommittedOffsets(applicationId).values().stream()
                         .anyMatch(offset -> CommittedTime.decode(offset.metadata())

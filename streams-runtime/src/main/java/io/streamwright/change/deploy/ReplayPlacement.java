@@ -32,7 +32,7 @@ public final class ReplayPlacement {
     private final Set<String> grownTopics = new HashSet<>();
     private final Map<String, Integer> recordedWindowBytes = new HashMap<>();
 
-    /** For responses, and for inputs that an earlier release has recorded. The least counts, since later stores may add windows. */
+    /** For responses, and for inputs whose windows are not on record. The least counts, since later stores may add windows. */
     private final Map<String, Integer> leastWindowBytes = new HashMap<>();
 
     /** By the topic of a foreign-key join's subscriptions. */

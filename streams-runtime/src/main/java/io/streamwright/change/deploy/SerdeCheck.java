@@ -465,7 +465,7 @@ final class SerdeCheck {
                                     + ". Keep the former serde, or convert them in a savepoint",
                             true));
                 } else if (!old.encodings().getOrDefault(field, "").equals(encodings.get(field))) {
-                    // No proof: earlier releases recorded no encoding, and many agree on ASCII.
+                    // No proof: the encoding need not be on record, and many agree on ASCII.
                     findings.add(new Finding(
                             side.kind(),
                             "",

@@ -223,7 +223,7 @@ record StoreCheck(
         if (facts.missingChangelogs().contains(now.topic()) || !facts.mayHaveRows(now)) {
             return next;
         }
-        // An earlier release's partial reset has removed the descriptions, and a savepoint of Kafka Streams has none.
+        // A partial reset may have removed the descriptions, and a savepoint of Kafka Streams has none.
         if (!facts.image().events().lastRewindId().isEmpty()) {
             return FormerInputs.untraced(next, "input from before a reset or restore", nowMs);
         }

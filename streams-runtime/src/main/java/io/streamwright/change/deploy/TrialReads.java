@@ -207,7 +207,7 @@ final class TrialReads {
     }
 
     /**
-     * Stands in for the facts, which earlier releases did not record. A serializer that writes a field even if it is blank has not
+     * Stands in for the facts, if none are on record. A serializer that writes a field even if it is blank has not
      * written a row that lacks that field.
      */
     private <T> boolean isOfFormerClass(Side<T> side, T read, byte[] stored) {

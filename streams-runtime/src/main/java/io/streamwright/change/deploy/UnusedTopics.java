@@ -68,7 +68,7 @@ record UnusedTopics(Declaration declared, LogFacts facts, PendingWorkCheck pendi
     }
 
     /**
-     * Returns whether the previous deployment read an unused repartition topic. Earlier releases recorded only the inputs of
+     * Returns whether the previous deployment read an unused repartition topic. A record without partitionings has only the inputs of
      * stores, so any other counts if the topology has a new one, which may be its replacement.
      */
     private boolean wasReadUntilNow(String topic) {

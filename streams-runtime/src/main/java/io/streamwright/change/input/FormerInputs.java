@@ -23,7 +23,7 @@ public final class FormerInputs {
 
     private FormerInputs() {}
 
-    /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams or an earlier release. */
+    /** Returns the first record of a store that has rows from before any record of its inputs, as from Kafka Streams . */
     public static StateDescription adopted(StateDescription store, long nowMs) {
         return store.noting(notes -> notes.withAdoptedMs(Optional.of(nowMs)));
     }
@@ -39,8 +39,7 @@ public final class FormerInputs {
                 .collect(Collectors.toSet());
         Predicate<StateDescription> isBeyond = store -> InputReaders.areNotedIn(store)
                 ? !store.notes().adoptedMs().map(had::contains).orElse(true)
-                : store.isStore()
-                        && (store.hasOwnChangelog() || store.topic().isEmpty()); // an earlier release still runs it
+                : store.isStore() && (store.hasOwnChangelog() || store.topic().isEmpty()); // its next start adopts it
         return new TreeSet<>(Maps.filterValues(original, store -> !store.isOrphaned() && isBeyond.test(store))
                 .keySet());
     }

@@ -63,7 +63,7 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
     }
 
     /**
-     * Reads the notes. Earlier releases wrote none, so their stores count as needing every record of their sources.
+     * Reads the notes. A store without one counts as needing every record of its sources.
      *
      * @param later newer descriptions, which stand in for those without a note
      */
@@ -80,12 +80,12 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
         return new InputReaders(ImmutableTable.copyOf(uses));
     }
 
-    /** Returns false if an earlier release has described a store. */
+    /** Returns whether the inputs of a store are on record. */
     public static boolean areNotedIn(StateDescription store) {
         return store.notes().needs().isPresent();
     }
 
-    /** Returns the inputs from which a store is computed; none if an earlier release has described it. */
+    /** Returns the inputs from which a store is computed; none if they are not on record. */
     public static Map<String, InputUse> notedIn(StateDescription store) {
         return store.notes().needs().orElse(Map.of());
     }

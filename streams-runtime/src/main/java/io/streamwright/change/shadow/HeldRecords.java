@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 public record HeldRecords(TaskAccess task, Blueprint topology) implements OffsetKeeper {
     /**
      * The name of the checksum, in the metadata of the task's first input. It is 0 for the other inputs, and in an unrepeatable task, about
-     * which a switch asks anyway. It is absent if a store is the user's own implementation or the rows exceed a limit, and in earlier releases.
+     * which a switch asks anyway. It is absent if a store is the user's own implementation or the rows exceed a limit.
      */
     public static final String CHECKSUM = "cut/held";
 

@@ -112,8 +112,8 @@ public interface LogAdmin extends LogTopics {
     Map<String, String> unconfirmedConfig(String topic);
 
     /**
-     * Starts enforcing the compaction and retention settings of a topic that was created by an older version of the
-     * embedded log, which ignored them. This may delete records at once. {@link #unconfirmedConfig} returns the
+     * Starts enforcing the compaction and retention settings of a topic of the embedded log that are stored
+     * but unconfirmed. This may delete records at once. {@link #unconfirmedConfig} returns the
      * settings concerned.
      *
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if a setting is invalid; alter it first

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: one lock, which is not held during requests. No method waits for the log.
  */
 final class ReadLease {
-    /** Part of the protocol: a longer lease would outlast the wait of an owner on an older release. */
+    /** Part of the protocol: a longer lease would outlast the wait of an owner that expects this length. */
     static final long LEASE_MS = 1_000;
 
     static final long NEW_OWNER_WAIT_MS = LEASE_MS + LEASE_MS / 10;

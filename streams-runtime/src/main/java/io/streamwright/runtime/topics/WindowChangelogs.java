@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Decides at the start which changelogs of window and session stores the application purges itself.
  *
  * <p>Windows expire in stream time, so the log's clock must not delete their records. New changelogs therefore have
- * {@code retention.ms=-1}, and {@link RecordPurge} deletes from them. Those of Kafka Streams and of earlier releases are
+ * {@code retention.ms=-1}, and {@link RecordPurge} deletes from them. Existing ones, such as those of Kafka Streams, are
  * changed likewise. Both happen only where a deletion has worked, and the policy allows it.
  * There, a changelog is left to the log's clock only if its user wants that: by a setting of the store, or
  * by a {@code retention.ms} above what the purge would keep.

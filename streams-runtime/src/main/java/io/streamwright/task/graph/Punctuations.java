@@ -256,7 +256,7 @@ public final class Punctuations implements TransactionalState {
         committedDueTimes = dueTimes;
     }
 
-    /** Reads the due times that earlier releases saved, under the position of each call in its {@code init}. */
+    /** Reads the due times that are saved under the position of each call in its {@code init}. */
     private static Map<Cadence, Long> savedByPosition(List<Schedule> made, OffsetValues saved) {
         Map<GraphNode, Integer> calls = new HashMap<>();
         Map<Cadence, Long> dueTimes = new HashMap<>();

@@ -110,8 +110,8 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
 
     /**
      * Returns the id that the sink's positions refer to. If the log has none, the task draws one at the start of its
-     * partition and commits it with its offset, which is deleted with the topic. A partition that an earlier release
-     * began continues without an id.
+     * partition and commits it with its offset, which is deleted with the topic. A partition that was begun
+     * without an id continues so.
      */
     Uuid topicId(Uuid lookedUp, long committedOffset) {
         Uuid ofLog = SubstituteId.isSubstitute(lookedUp) ? Uuid.ZERO_UUID : lookedUp;

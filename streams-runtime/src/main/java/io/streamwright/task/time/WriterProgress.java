@@ -53,7 +53,7 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
     }
 
     /**
-     * Returns a writer's progress in a reading. Kafka Streams and the first release commit none, and their partition time
+     * Returns a writer's progress in a reading. If it has committed none, as Kafka Streams, its partition time
      * stands in for it. Progress that another version of the topology has packed is unknown, but may be behind that time. So are the rows of a fill.
      */
     static WriterProgress of(WatermarkLayout.Writer writer, WatermarkLayout layout, Reading reading) {
@@ -70,7 +70,7 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
                 .orElse(new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0));
     }
 
-    /** Returns the committed progress, if there is any. Earlier releases commit no limit, but their input's time. */
+    /** Returns the committed progress, if there is any. Without a limit, its input's time stands in. */
     static Optional<WriterProgress> load(String topic, OffsetValues saved, long partitionTimeMs) {
         long number = saved.get(key(topic, "records"));
         long delayMs = saved.get(key(topic, "held"), 0);

@@ -73,7 +73,7 @@ public final class LogCleaner {
         for (PublishedTopic topic : topics.all()) {
             if (!topic.unconfirmed().isEmpty()) {
                 LOG.warn(
-                        "topic {} keeps all records, because an earlier release ignored its settings {}. Put them into effect with `topics confirm`,"
+                        "topic {} keeps all records, because its settings {} are not confirmed. Put them into effect with `topics confirm`,"
                                 + " or remove them with `topics alter`",
                         topic.spec().name(),
                         topic.unconfirmed());
@@ -109,7 +109,7 @@ public final class LogCleaner {
     }
 
     /**
-     * Returns whether storage may still hold batches below the log start offset, as a crash or an earlier release can
+     * Returns whether storage may still hold batches below the log start offset, as a crash can
      * leave them.
      */
     private static boolean hasUndroppedBatches(PartitionView view) {

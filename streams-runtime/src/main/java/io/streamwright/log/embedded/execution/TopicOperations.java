@@ -62,7 +62,7 @@ public final class TopicOperations {
     /**
      * Changes a topic's settings. The old settings delete nothing after the response.
      *
-     * @param confirm whether to start enforcing cleanup settings that were stored by a release that ignored them
+     * @param confirm whether to start enforcing cleanup settings that are stored but unconfirmed
      */
     public static Operation<@Nullable Void> alter(
             String name, Map<String, String> set, Set<String> remove, boolean confirm) {

@@ -18,7 +18,7 @@ public record PartitionUsage(long appendedBytes, long maxTimestamp, CleanerCheck
     private static final long ESTIMATED_RECORD_BYTES = 100;
 
     /**
-     * Estimates the size and cleaner progress of a partition that an earlier release stored without them.
+     * Estimates the size and cleaner progress of a partition that was stored without them.
      *
      * <p>Tombstones below the log start offset count as removed, so that a state store behind that offset is rebuilt:
      * an application reset used to empty changelogs instead of deleting them.

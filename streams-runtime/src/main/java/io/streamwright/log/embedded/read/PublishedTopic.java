@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
  * A topic of the embedded log as clients see it.
  *
  * @param policy the retention and compaction that are in effect
- * @param unconfirmed cleanup settings that an earlier release stored but ignored; not in effect until the user confirms
+ * @param unconfirmed cleanup settings that are stored, but not in effect until the user confirms
  *     them
  * @param views the readable offsets and cached batches of each partition, in order
  */

@@ -98,7 +98,7 @@ final class SharedClient implements BrokerlessClient {
     public Optional<String> clusterId() {
         try {
             return OwnerLink.call(connector, Request.CLUSTER_ID, Request.None.NONE);
-        } catch (UnsupportedVersionException earlierRelease) {
+        } catch (UnsupportedVersionException unknownRequest) {
             return Optional.empty();
         }
     }
