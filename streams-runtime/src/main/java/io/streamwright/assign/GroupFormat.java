@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,8 +30,8 @@ public final class GroupFormat {
     /** The format version written at the start of subscription and assignment data. */
     private static final short VERSION = 6;
 
-    private static final short OLDEST_VERSION = 5;
-    private static final short WITH_READINESS = 6;
+    /** Members of earlier versions cannot read the deployment record, and must have left before it is converted. */
+    private static final short OLDEST_VERSION = 6;
 
     private GroupFormat() {}
 
@@ -67,7 +68,7 @@ public final class GroupFormat {
      * @throws SerializationException if it is malformed
      */
     public static MemberState readState(byte[] bytes) {
-        return read(bytes, (version, in) -> {
+        return read(bytes, in -> {
             UUID process = new UUID(in.readLong(), in.readLong());
             int generation = in.readInt();
             int workers = in.readInt();
@@ -86,7 +87,7 @@ public final class GroupFormat {
             String fingerprint = in.readUTF();
             String queryHost = in.readUTF();
             var instance = new Instance(process, workers, host, rack, tags, fingerprint, queryHost);
-            Readiness readiness = version >= WITH_READINESS ? Readiness.valueOf(in.readUTF()) : Readiness.READY;
+            Readiness readiness = Readiness.valueOf(in.readUTF());
             return new MemberState(instance, generation, held, positions, stop, readiness);
         });
     }
@@ -126,7 +127,7 @@ public final class GroupFormat {
      * @throws SerializationException if it is malformed
      */
     public static Optional<MemberAssignment> readPart(byte[] bytes, String fingerprint) {
-        return read(bytes, (_, in) -> {
+        return read(bytes, in -> {
             MemberAssignment part = readAssignment(in);
             String decidedFor = in.readUTF();
             var group = new GroupTasks(readByHost(in), readByHost(in), readTasks(in));
@@ -134,9 +135,14 @@ public final class GroupFormat {
         });
     }
 
+    /** Returns whether a message has a version that is no longer read. */
+    public static boolean isOutdated(byte[] bytes) {
+        return bytes.length >= Short.BYTES && ByteBuffer.wrap(bytes).getShort() < OLDEST_VERSION;
+    }
+
     /** Deserializes an assignment, whichever topology it was computed for. */
     static MemberAssignment readAssignment(byte[] bytes) {
-        return read(bytes, (_, in) -> readAssignment(in));
+        return read(bytes, GroupFormat::readAssignment);
     }
 
     private static MemberAssignment readAssignment(DataInputStream in) throws IOException {
@@ -211,7 +217,7 @@ public final class GroupFormat {
                                 + " on. Stop the instances of older"
                                 + " releases or other applications with this application.id, and start when the group is empty");
             }
-            return fields.from(version, in);
+            return fields.from(in);
         } catch (IOException | IllegalArgumentException | io.streamwright.errors.TaskIdFormatException e) {
             throw new SerializationException(
                     "cannot parse a group member's metadata of " + bytes.length
@@ -227,6 +233,6 @@ public final class GroupFormat {
 
     @FunctionalInterface
     private interface Reading<T> {
-        T from(short version, DataInputStream in) throws IOException;
+        T from(DataInputStream in) throws IOException;
     }
 }

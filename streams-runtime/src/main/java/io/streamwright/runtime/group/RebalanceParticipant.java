@@ -76,6 +76,8 @@ public final class RebalanceParticipant implements GroupParticipant {
     private OptionalLong nextRebalanceNanos = OptionalLong.empty();
     /** Whether a standby has caught up since the last subscription was sent. */
     private boolean caughtUp;
+
+    private boolean hasBeenAssigned;
     /** Since when all assignments have had moving tasks; empty if the last one has none. Volatile: written under the lock. */
     private volatile OptionalLong movingSinceNanos = OptionalLong.empty();
 
@@ -218,7 +220,11 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     @Override
     public synchronized void assigned(int newGeneration, byte[] bytes) {
-        Optional<MemberAssignment> assignment = GroupFormat.readPart(bytes, leader.fingerprint());
+        // A restarted static member first gets the assignment of its predecessor, which it need not be able to read.
+        Optional<MemberAssignment> assignment = !hasBeenAssigned && GroupFormat.isOutdated(bytes)
+                ? Optional.empty()
+                : GroupFormat.readPart(bytes, leader.fingerprint());
+        hasBeenAssigned = true;
         if (assignment.isPresent()) {
             apply(newGeneration, assignment.get());
             return;

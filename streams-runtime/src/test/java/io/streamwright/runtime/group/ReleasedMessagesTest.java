@@ -1,6 +1,7 @@
 package io.streamwright.runtime.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.Instance;
@@ -19,10 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Pins the messages of release 1daf23ee (version 5), whose instances run beside those of this build during a rolling upgrade. A later format
- * must still read these bytes, and may write them only with a higher version and appended fields.
- */
+/** Pins the messages between instances. So that an upgrade can roll, a later format must read these bytes, and may only append fields. */
 final class ReleasedMessagesTest {
     @ParameterizedTest
     @CsvSource({
@@ -45,14 +43,14 @@ final class ReleasedMessagesTest {
         var instance = new Instance(new UUID(1, 2), 3, "a:1", "rack", Map.of("zone", "z"), "hash", "a:2");
         var state = new MemberState(instance, 7, tasks(1), Map.of(new TaskId(0, 2), 9L), "stop", Readiness.READY);
         byte[] released = bytes(
-                "0005 00000000000000010000000000000002", // version, process
+                "0006 00000000000000010000000000000002", // version, process
                 "00000007 00000003 00000001 0003305f31", // generation, workers, tasks
                 "0003613a31 00047261636b 00000001 00047a6f6e65 00017a", // host, rack, tags
                 "00000001 0003305f32 0000000000000009", // positions
-                "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
+                "000473746f70 000468617368 0003613a32 00055245414459"); // stop, topology hash, query host, readiness
 
         assertThat(GroupFormat.readState(released)).isEqualTo(state);
-        assertThat(GroupFormat.write(state)).isEqualTo(inVersion(6, released, "00055245414459")); // READY
+        assertThat(GroupFormat.write(state)).isEqualTo(released);
     }
 
     @Test
@@ -68,7 +66,7 @@ final class ReleasedMessagesTest {
                 "no",
                 new GroupTasks(Map.of("a:2", tasks(5)), Map.of("b:2", tasks(6)), tasks(7)));
         byte[] released = bytes(
-                "0005 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
+                "0006 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
                 "00000001 0003613a31 00000001 0003305f33", // active tasks by host
                 "00000001 0003623a31 00000001 0003305f34", // standby tasks by host
                 "0000000000000009 000473746f70", // next rebalance, stop
@@ -78,14 +76,15 @@ final class ReleasedMessagesTest {
                 "00000001 0003305f37"); // moving tasks
 
         assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
-        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion(6, released, ""));
+        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(released);
     }
 
-    private static byte[] inVersion(int version, byte[] released, String appendedHex) {
-        return bytes(
-                "%04x".formatted(version),
-                HexFormat.of().formatHex(released, Short.BYTES, released.length),
-                appendedHex);
+    @Test
+    void messageOfAMemberThatCannotReadTheRecord_isRefused() {
+        byte[] released = bytes("0005 00000000000000010000000000000002");
+
+        assertThatThrownBy(() -> GroupFormat.readState(released)).hasMessageContaining("Stop the instances");
+        assertThatThrownBy(() -> GroupFormat.readPart(released, "hash")).hasMessageContaining("Stop the instances");
     }
 
     private static Set<TaskId> tasks(int partition) {
