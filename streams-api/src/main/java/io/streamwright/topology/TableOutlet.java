@@ -1,7 +1,6 @@
 package io.streamwright.topology;
 
 import io.streamwright.processor.api.Record;
-import java.util.Optional;
 import java.util.Set;
 
 /** The part of a table's operator that turns the writes of others into updates. Confined to the task's thread. */
@@ -17,10 +16,10 @@ public interface TableOutlet<K, V> {
     /**
      * Returns the names of the nodes that a processor's write must not reach.
      *
-     * @param writer the processor's name, if it writes because of a record that it has received
-     * @param users the names of the processors that have written to the store in response to a record
+     * @param writer the processor's name
+     * @param responders the names of the processors that have written to the store in response to a record; empty unless this write is such a response
      */
-    default Set<String> excludedFor(Optional<String> writer, Set<String> users) {
+    default Set<String> excludedFor(String writer, Set<String> responders) {
         return Set.of();
     }
 

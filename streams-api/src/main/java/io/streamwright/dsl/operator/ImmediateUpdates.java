@@ -11,7 +11,6 @@ import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.UpdateMap;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
@@ -84,8 +83,8 @@ final class ImmediateUpdates<K, V> extends TableUpdates<K, V> {
     }
 
     @Override
-    public Set<String> excludedFor(Optional<String> writer, Set<String> users) {
-        return reach.excludedFor(writer, users);
+    public Set<String> excludedFor(String writer, Set<String> responders) {
+        return reach.excludedFor(writer, responders);
     }
 
     @Override

@@ -32,7 +32,7 @@ public record TableRole(
     public interface Reach {
         Reach EVERYWHERE = (_, _) -> Set.of();
 
-        Set<String> excludedFor(Optional<String> writer, Set<String> users);
+        Set<String> excludedFor(String writer, Set<String> responders);
     }
 
     /** When a materialized table forwards its updates. */

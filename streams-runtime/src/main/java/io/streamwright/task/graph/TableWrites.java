@@ -19,7 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -253,7 +253,7 @@ public final class TableWrites {
             return;
         }
         Set<GraphNode> missing = new HashSet<>();
-        Optional.ofNullable(write.writer).ifPresent(missing::add); // so that the search ends there
+        missing.add(write.writer); // so that the search ends there
         nodes.stream().filter(node -> write.nodes.contains(node.name())).forEach(node -> addFrom(node, missing));
         missing.remove(write.writer);
         Set<String> topics = new TreeSet<>();
@@ -262,7 +262,7 @@ public final class TableWrites {
                 Maps.filterValues(tables, table -> missing.contains(table.node)).keySet();
         if (!topics.isEmpty() || !stores.isEmpty()) {
             LOG.warn(
-                    "task={} a processor writes to store {}, which has no cache, so topics {} and stores {} miss those writes. If they"
+                    "task={} a processor writes to store {}, which has no cache. Topics {} and stores {} miss those writes, since their branch leads back to a writer. If they"
                             + " should follow the table, enable its cache, or send the changes through its input. Then run streamwright mend for each topic",
                     task.environment().taskId(),
                     write.store,
@@ -271,8 +271,11 @@ public final class TableWrites {
         }
     }
 
-    /** The nodes that the writes to a store do not reach. The writer is null for a write in {@code init}. */
-    private record Exclusion(String store, @Nullable GraphNode writer, Set<String> nodes) {}
+    /** The nodes that the writes to a store do not reach.  */
+    private record Exclusion(String store, GraphNode writer, Set<String> nodes) {}
+
+    /** A processor, and whether it writes because of a record that it has received. */
+    private record Writer(String name, boolean responds) {}
 
     /** A materialized table, as its operator has declared it. */
     record Declared(String store, TableOutlet<?, ?> outlet) {}
@@ -281,7 +284,7 @@ public final class TableWrites {
         private final GraphNode node;
         private final String store;
         private final TableOutlet<Object, Object> outlet;
-        private final Map<Optional<String>, Set<String>> excludedByWriter = new HashMap<>();
+        private final Map<Writer, Set<String>> excludedByWriter = new HashMap<>();
 
         /** The processors that have written in response to a record. */
         private final Set<String> responders = new HashSet<>();
@@ -316,13 +319,13 @@ public final class TableWrites {
                         writer.name(),
                         store);
             }
-            take(change, excludedFor(task.cursor().record() == null ? Optional.empty() : Optional.of(writer.name())));
+            take(change, excludedFor(new Writer(writer.name(), task.cursor().record() != null)));
         }
 
         void writtenInInit(RowChange<?, ?> change) {
             GraphNode writer = task.cursor().node();
             task.cursor().moveTo(null);
-            take(change, excludedFor(Optional.empty()));
+            take(change, Set.of());
             task.cursor().moveTo(writer);
         }
 
@@ -331,11 +334,12 @@ public final class TableWrites {
                     change.before().serializedValue(), change.after().serializedValue());
         }
 
-        Set<String> excludedFor(Optional<String> writer) {
-            if (writer.isPresent() && responders.add(writer.get())) {
+        private Set<String> excludedFor(Writer writer) {
+            if (writer.responds && responders.add(writer.name)) {
                 excludedByWriter.clear();
             }
-            return excludedByWriter.computeIfAbsent(writer, _ -> outlet.excludedFor(writer, responders));
+            return excludedByWriter.computeIfAbsent(
+                    writer, _ -> outlet.excludedFor(writer.name, writer.responds ? responders : Set.of()));
         }
 
         /** The wall clock of a punctuation would close windows. Only where Kafka Streams forwards a plain row does it keep that time. */
@@ -353,7 +357,7 @@ public final class TableWrites {
         void take(RowChange<?, ?> change, Set<String> excluded) {
             Cursor cursor = task.cursor();
             if (!excluded.isEmpty() && !keepsValue(change)) {
-                warnOfMissedWrite(new Exclusion(store, cursor.node(), excluded));
+                warnOfMissedWrite(new Exclusion(store, Objects.requireNonNull(cursor.node()), excluded));
             }
             cursor.undoLog().giveUp();
             long timestamp = timestampOf(change);

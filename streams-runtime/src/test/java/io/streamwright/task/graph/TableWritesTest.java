@@ -6,6 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Branched;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -30,6 +31,7 @@ import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TopologyTestDriver;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -65,7 +67,7 @@ final class TableWritesTest {
         LOOKED_UP_BY_A_STREAM,
         CACHING_DISABLED;
 
-        boolean showsWrites() {
+        boolean echoesWrites() {
             return this != CACHE_SIZE_ZERO && this != CACHING_DISABLED;
         }
     }
@@ -93,7 +95,7 @@ final class TableWritesTest {
         pipe("in", "ann", 3);
 
         assertThat(values("total")).containsExactly(100L, 120L, 20L, 23L);
-        assertThat(values("out").contains(null)).isEqualTo(kind.showsWrites());
+        assertThat(values("out")).containsExactly(100L, 20L, null, 3L);
     }
 
     @ParameterizedTest
@@ -146,7 +148,7 @@ final class TableWritesTest {
         driver.restart();
 
         assertThat(values("total")).endsWith(1L);
-        assertThat(values("out")).isEqualTo(kind.showsWrites() ? List.of(100L, 1L) : List.of(100L));
+        assertThat(values("out")).containsExactly(100L, 1L);
     }
 
     @ParameterizedTest
@@ -164,9 +166,42 @@ final class TableWritesTest {
 
     @ParameterizedTest
     @EnumSource
-    void outputMissesAWrite_isNamedOnce(Kind kind) {
+    void writerSharesTheTablesStream_onlyItGetsNoEcho(Kind kind) {
+        KStream<String, Long> updates =
+                sums(kind).filter((_, _) -> true).toStream().peek((_, _) -> {});
+        List<Long> seen = new ArrayList<>();
+        rewrite(updates.peek((_, sum) -> seen.add(sum)), value -> 1L);
+        updates.to("out");
+        open(builder.build());
+
+        assertThat(Warnings.of(TableWrites.class, () -> pipe("in", "ann", 100))).isEmpty();
+
+        assertThat(values("out")).containsExactly(100L, 1L);
+        assertThat(seen).isEqualTo(kind.echoesWrites() ? List.of(100L, 1L) : List.of(100L));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void otherStreamWrites_outputFollows(Kind kind) {
         KTable<String, Long> sums = sums(kind);
-        rewrite(sums.toStream(), value -> 1L);
+        rewrite(builder.stream("other"), value -> value == 0 ? null : value);
+        start(sums);
+
+        pipe("in", "ann", 100);
+        pipe("other", "ann", 7);
+        pipe("other", "ann", 0);
+
+        assertThat(values("out")).containsExactly(100L, 7L, null);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void branchOfTheWriterMissesAWrite_isNamedOnce(Kind kind) {
+        KTable<String, Long> sums = sums(kind);
+        KStream<String, Long> copies =
+                sums.mapValues(sum -> sum, Materialized.as("echo")).toStream();
+        rewrite(copies, value -> 1L);
+        copies.to("copies");
         start(sums);
 
         List<String> warnings = Warnings.of(TableWrites.class, () -> {
@@ -175,8 +210,22 @@ final class TableWritesTest {
         });
 
         assertThat(warnings)
-                .hasSize(kind.showsWrites() ? 0 : 1)
-                .allMatch(line -> line.contains("store sums") && line.contains("topics [out] and stores []"));
+                .hasSize(kind.echoesWrites() ? 0 : 1)
+                .allMatch(line -> line.contains("store sums") && line.contains("Topics [copies] and stores [echo]"));
+    }
+
+    @Test
+    void cachingDisabledAndWriterBehindASplit_outputWithOtherKeysFollows() {
+        KStream<String, Long> updates = sums(Kind.CACHING_DISABLED).toStream().selectKey((key, _) -> key);
+        updates.split()
+                .branch((_, sum) -> sum < 0)
+                .defaultBranch(Branched.withConsumer(rest -> rewrite(rest, value -> 1L)));
+        updates.to("out");
+        open(builder.build());
+
+        pipe("in", "ann", 100);
+
+        assertThat(values("out")).containsExactly(100L, 1L);
     }
 
     @Test
@@ -311,7 +360,7 @@ final class TableWritesTest {
         pipe("other", "any", 0);
 
         assertThat(values("total")).endsWith(7L);
-        assertThat(values("out")).containsExactly(100L, 20L);
+        assertThat(values("out")).containsExactly(100L, 20L, 7L, 1_000L, null);
     }
 
     @Test

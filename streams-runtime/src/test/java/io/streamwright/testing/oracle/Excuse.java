@@ -16,8 +16,6 @@ enum Excuse {
     OUTPUT_NOT_CORRECTED("output (\\S+) is not corrected"),
     OUTPUT_NOT_FILLED("output (\\S+) is (?:not filled|empty, and the results so far stay in its copy)"),
 
-    /** It has no end, since it is about the later writes too. */
-    UNFORWARDED_WRITES("has no cache, so topics (\\[.*?])"),
     STORE_NOT_FILLED("store (\\S+) is not filled"),
     /** Counts only if the user has deleted that changelog. */
     DELETED_ORPHAN("store (\\S+) is used again, but starts empty"),

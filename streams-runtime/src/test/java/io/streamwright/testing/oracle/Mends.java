@@ -84,7 +84,7 @@ final class Mends {
 
     void hear(String message) {
         WARNING.matcher(message).results().map(found -> found.group(1)).forEach(this::warnOf);
-        leaking.addAll(Excuse.UNFORWARDED_WRITES.subjectsOf(message));
+
         leaking.addAll(Excuse.UPDATE_WITHOUT_REPLAY.subjectsOf(message));
     }
 

@@ -26,7 +26,7 @@ final class OutputNotices {
 
     void hear(Excuse kind, Set<String> subjects) {
         for (String topic : Sets.intersection(subjects, app.cluster().topics().names())) {
-            notices.add(new Notice(kind, topic, kind == Excuse.UNFORWARDED_WRITES ? Long.MAX_VALUE : endOf(topic)));
+            notices.add(new Notice(kind, topic, endOf(topic)));
         }
     }
 
