@@ -28,14 +28,9 @@ public final class PartitionChanges {
      * @throws TopologyException naming the topic and the stores that depend on it
      */
     public static void requireSafe(TaskLayout running, TopicCatalog now, Strictness strictness) {
-        running.inputPartitions(part -> !part.stores().isEmpty()).forEach((topic, before) -> {
-            int count = now.partitionCount(topic).orElse(before);
-            if (count != before) {
-                throw new TopologyException("topic " + topic + " went from " + before + " to " + count
-                        + " partitions, so its keys no longer reach the tasks that hold their state in stores "
-                        + storesBehind(running, topic) + ". " + REMEDY);
-            }
-        });
+        running.inputPartitions(part -> !part.stores().isEmpty())
+                .forEach((topic, before) -> requireSameCount(
+                        running, topic, before, now.partitionCount(topic).orElse(before)));
         running.globalInputs()
                 .forEach((input, store) -> now.partitionCount(input.topic()).ifPresent(count -> {
                     if (input.partition() >= count
@@ -44,6 +39,15 @@ public final class PartitionChanges {
                                 + " now has " + count + " partitions. Restart the application to read them"));
                     }
                 }));
+    }
+
+    /** Like {@link #requireSafe}, for one input of a stateful sub-topology. */
+    public static void requireSameCount(TaskLayout running, String topic, int before, int now) {
+        if (now != before) {
+            throw new TopologyException("topic " + topic + " went from " + before + " to " + now
+                    + " partitions, so its keys no longer reach the tasks that hold their state in stores "
+                    + storesBehind(running, topic) + ". " + REMEDY);
+        }
     }
 
     private static Set<String> storesBehind(TaskLayout layout, String topic) {

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.runtime.topics.InputGrowth;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
@@ -143,7 +144,10 @@ final class Engine {
                 services.localTasks().partitioner(),
                 background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
                 orders,
-                this::connectSources,
+                task -> {
+                    connectSources(task);
+                    InputGrowth.connect(task, layout.get(), repartitionTopics, log.forBookkeeping());
+                },
                 search -> BoundedLookup.send(searches, () -> search.apply(log.forBookkeeping())));
         this.purge = new RecordPurge(
                 log.topics(),

@@ -19,6 +19,8 @@ import io.streamwright.log.client.KeyPartitioner;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.QueryableStoreTypes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -119,6 +121,34 @@ final class AddedPartitionsOnKafkaTest {
         start(repaired.build()).close();
 
         assertThat(output()).extracting(ConsumerRecord::value).endsWith("aa");
+    }
+
+    @Test
+    void keysOfSumsMoveToOtherOldPartitions_stopsBeforeAWrongSumCommits_andARescaleContinues() throws Exception {
+        grow(in, 2);
+        builder.<String, String>stream(in)
+                .groupByKey()
+                .reduce(String::concat, Materialized.as("joined"))
+                .toStream()
+                .to(out);
+        Topology topology = builder.build();
+        String[] keysAndValues = IntStream.range(0, 60)
+                .mapToObj(index -> index % 2 == 0 ? "key" + index : "x")
+                .toArray(String[]::new);
+        harness.write(in, keysAndValues);
+        try (StreamsApp app = start(topology, "only", "3600000")) {
+            grow(in, 3);
+            harness.write(in, keysAndValues);
+
+            assertThat(AppHarness.awaitFailure(app))
+                    .hasMessageContainingAll(in + " went from 2 to 3 partitions", "rescale");
+        }
+        assertThat(output()).filteredOn(record -> record.value().equals("x")).hasSize(30);
+
+        Savepoints.of(settings("only", "200")).rescale(Rescaling.to(3), directory.resolve("savepoint"));
+        start(topology).close();
+
+        assertThat(output()).filteredOn(record -> record.value().equals("xx")).hasSize(30);
     }
 
     @Test

@@ -58,6 +58,7 @@ public final class InputQueue {
     private long addedRecords;
     private long addedPayloadBytes;
     private @Nullable KeptInput kept;
+    private @Nullable Watcher watcher;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -81,6 +82,17 @@ public final class InputQueue {
     /** Puts a wrapper in the place of the {@link #source}. */
     public void replaceSource(InputSource wrapper) {
         source = wrapper;
+    }
+
+    /** Shows each record to a watcher before it is taken, after any earlier watcher. */
+    public void watch(Watcher added) {
+        Watcher earlier = watcher;
+        watcher = earlier == null
+                ? added
+                : (raw, key) -> {
+                    earlier.taking(raw, key);
+                    added.taking(raw, key);
+                };
     }
 
     /** Returns the number of records that may be processed. */
@@ -337,6 +349,9 @@ public final class InputQueue {
         if (taken == null) {
             throw new IllegalStateException("nothing to take from " + partition);
         }
+        if (watcher != null) {
+            watcher.taking(nextRaw(), taken.key());
+        }
         firstBatch.head = null;
         drop();
         partitionTime = Math.max(partitionTime, taken.timestamp());
@@ -411,6 +426,12 @@ public final class InputQueue {
         bytes -= fetched.remove().bytes;
         firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
         nextInFirst = 0;
+    }
+
+    /** Sees the records of a queue. Its exception fails the task without a record handler. */
+    public interface Watcher {
+        /** Takes a record with its deserialized key. */
+        void taking(LogRecord raw, @Nullable Object key);
     }
 
     private static final class Batch {
