@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.runtime.topics.InputGrowth;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
@@ -22,6 +21,8 @@ import io.streamwright.loop.Loops;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.orders.InstanceOrders;
+import io.streamwright.runtime.placement.JoinedTables;
+import io.streamwright.runtime.topics.InputGrowth;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
@@ -135,6 +136,10 @@ final class Engine {
                 .collect(Collectors.toUnmodifiableSet());
         Executor searches = background == null ? Runnable::run : background;
         this.replays = new ReplayFeed(services.topology(), definitions.fills(), config, log.forBookkeeping(), searches);
+        // A test that steps its tasks may put a row into any partition.
+        Optional<JoinedTables> joinedTables = Optional.ofNullable(background)
+                .map(threadsOfSearches ->
+                        new JoinedTables(services.topology(), config, log.forBookkeeping(), threadsOfSearches));
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -147,6 +152,7 @@ final class Engine {
                 task -> {
                     connectSources(task);
                     InputGrowth.connect(task, layout.get(), repartitionTopics, log.forBookkeeping());
+                    joinedTables.ifPresent(tables -> tables.connect(task, layout.get()));
                 },
                 search -> BoundedLookup.send(searches, () -> search.apply(log.forBookkeeping())));
         this.purge = new RecordPurge(

@@ -14,9 +14,10 @@ public record AcceptedChanges(Set<String> entries) {
         VALUES,
         PENDING,
         OUTDATED,
-        OUTPUT;
+        OUTPUT,
+        MISPLACED;
 
-        String entryFor(String name) {
+        public String entryFor(String name) {
             return Ascii.toLowerCase(name()) + ":" + name;
         }
     }

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a task, and the application's configuration and services.
@@ -49,6 +51,14 @@ public record TaskEnvironment(
         if (serializerOrDeserializer instanceof DefaultSerdesAware aware) {
             aware.useDefaults(newKeySerde, newValueSerde);
         }
+    }
+
+    /** Returns a serializer of the topology, ready for use; for null, a new one of the default key serde. */
+    @SuppressWarnings("unchecked") // the graph is untyped
+    public Serializer<Object> keySerializer(@Nullable Serializer<?> given) {
+        Serializer<?> serializer = given == null ? requiredKeySerde().serializer() : given;
+        supplyDefaults(serializer);
+        return (Serializer<Object>) serializer;
     }
 
     /** Creates a default key serde for one node or store, which shares it with no other. */

@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.StreamsConfig;
 import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.testing.Warnings;
@@ -146,7 +147,7 @@ final class Lifetime implements AutoCloseable {
             case EDIT -> repair(step, () -> repairs.edit(step));
             case MOVE -> repair(step, () -> repairs.move(step));
             case RESET -> repair(step, () -> repairs.reset(step));
-            case RESCALE -> application.rescale(step, rescaling -> repairs.rescale(step, rescaling));
+            case RESCALE -> rescale(step);
             case DRAIN -> drain(step);
             case CLEAN -> clean(step);
             case SHADOW -> shadow(step);
@@ -154,6 +155,21 @@ final class Lifetime implements AutoCloseable {
             case SWITCH -> switches.switchOver(step);
             case CLEAR_UP -> switches.clearUp();
         };
+    }
+
+    /** A reset or a shadow may later read rows in their former partitions. The user leaves that risk to the questions of those commands. */
+    private boolean rescale(Step step) {
+        boolean isDone = application.rescale(step, rescaling -> repairs.rescale(step, rescaling));
+        if (isDone) {
+            app.changeSetting(
+                    StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
+                    app.cluster().topics().names().stream()
+                            .filter(topic -> !topic.startsWith(app.id() + "-"))
+                            .sorted()
+                            .map(topic -> "misplaced:" + topic)
+                            .toList());
+        }
+        return isDone;
     }
 
     private boolean deploy(Step step) {

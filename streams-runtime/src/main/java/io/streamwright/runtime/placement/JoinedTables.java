@@ -1,0 +1,218 @@
+package io.streamwright.runtime.placement;
+
+import com.google.common.base.Suppliers;
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.change.deploy.AcceptedChanges;
+import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.OutputPartitioner;
+import io.streamwright.runtime.placement.JoinPartner.Verdict;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
+import io.streamwright.store.view.ViewedStore;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.TaskEnvironment;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.PartitionKeySerializer;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopicRef;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives {@link MisplacedRows} to each input that others write, and that feeds a joined table.
+ *
+ * <p>If the application repartitions another side of the join with the default partitioner, that sink's serializer decides where a row
+ * belongs. Otherwise the key serde of the table's store does, once another input has shown that it follows this rule.
+ *
+ * <p>Thread-safe.
+ */
+public final class JoinedTables {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinedTables.class);
+
+    private final Blueprint topology;
+    private final AcceptedChanges accepted;
+    private final boolean hasOwnPartitioner;
+    private final EngineLog log;
+    private final Executor background;
+
+    public JoinedTables(Blueprint topology, StreamsConfig config, EngineLog log, Executor background) {
+        this.topology = topology;
+        this.accepted = AcceptedChanges.of(config);
+        this.hasOwnPartitioner = OutputPartitioner.isCustom(config);
+        this.log = log;
+        this.background = background;
+    }
+
+    /** Connects the checks that a task needs. */
+    public void connect(TaskAccess task, TaskLayout layout) {
+        for (Set<String> joined : topology.copartitioned()) {
+            Map<TopicRef, InputQueue> inputs = inputsAmong(joined, task);
+            inputs.forEach((topic, queue) -> {
+                if (!topic.internal()
+                        && sourcesOfTables(task)
+                                .contains(task.definition().inputs().get(queue.partition()))
+                        && !accepted.has(AcceptedChanges.Kind.MISPLACED, topic.name())) {
+                    watch(
+                            topic,
+                            queue,
+                            inputs,
+                            task,
+                            layout.inputPartitions(_ -> true)
+                                    .getOrDefault(queue.partition().topic(), 1));
+                }
+            });
+        }
+    }
+
+    private static Map<TopicRef, InputQueue> inputsAmong(Set<String> joined, TaskAccess task) {
+        String applicationId = task.context().environment().applicationId();
+        Map<TopicRef, InputQueue> inputs = new LinkedHashMap<>();
+        for (SourceNode source : task.definition().subTopology().sources()) {
+            for (TopicRef topic : source.topics()) {
+                task.queues().stream()
+                        .filter(queue -> joined.contains(topic.name())
+                                && queue.partition().topic().equals(topic.resolve(applicationId)))
+                        .forEach(queue -> inputs.put(topic, queue));
+            }
+        }
+        return inputs;
+    }
+
+    private Set<String> sourcesOfTables(TaskAccess task) {
+        SubTopology part = task.definition().subTopology();
+        Set<String> sources = new HashSet<>(part.tableJoins().tableSources().values());
+        part.nodes().forEach(node -> {
+            TableOperator table = topology.tables().ofNode(node.name());
+            if (table != null
+                    && (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE)) {
+                sources.addAll(node.parents());
+            }
+        });
+        return sources;
+    }
+
+    private void watch(
+            TopicRef table, InputQueue queue, Map<TopicRef, InputQueue> joined, TaskAccess task, int partitions) {
+        if (partitions < 2) {
+            return;
+        }
+        List<TopicRef> external = joined.keySet().stream()
+                .filter(other -> !other.internal() && !other.equals(table))
+                .toList();
+        Optional<KeyRule.Spelling> ofSink = joined.keySet().stream()
+                .flatMap(other -> spellingOfRepartition(other, task.context().environment()).stream())
+                .findFirst();
+        if (ofSink.isEmpty() && external.isEmpty()) {
+            return;
+        }
+        var rule = new KeyRule(partitions, ofSink.orElseGet(() -> spellingOfStore(table, task)));
+        Supplier<Verdict> otherSide = ofSink.isPresent()
+                ? () -> Verdict.FOLLOWS
+                : observe(
+                        joined.entrySet().stream()
+                                .filter(input -> external.contains(input.getKey()))
+                                .map(Map.Entry::getValue)
+                                .toList(),
+                        rule);
+        var rows = new MisplacedRows(queue.partition(), rule, otherSide, remedy(table, external), log, background);
+        queue.watch(rows::observe);
+        task.addSource(rows);
+        task.addKeeper(rows);
+    }
+
+    /** Returns how a topic's keys are written, if the application places them with the default partitioner. */
+    private Optional<KeyRule.Spelling> spellingOfRepartition(TopicRef topic, TaskEnvironment environment) {
+        List<SinkNode> writers =
+                topic.internal() && !hasOwnPartitioner ? topology.writersOf(List.of(topic)) : List.of();
+        if (writers.isEmpty()
+                || writers.stream()
+                        .anyMatch(sink ->
+                                sink.partitioner() != null || sink.keySerializer() instanceof PartitionKeySerializer)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                spelling(writers.getFirst().keySerializer(), topic.resolve(environment.applicationId()), environment));
+    }
+
+    private KeyRule.Spelling spellingOfStore(TopicRef table, TaskAccess task) {
+        for (ViewedStore store : task.context().stores().view().stores().values()) {
+            StoreNode node = topology.stores().get(store.name());
+            if (node != null
+                    && node.content().tableTopic().equals(Optional.of(table.name()))
+                    && node.builder() instanceof SpecifiedStoreBuilder<?> builder) {
+                Serde<?> keys = builder.spec().keySerde();
+                return spelling(
+                        keys == null ? null : keys.serializer(),
+                        store.serdeTopic(),
+                        task.context().environment());
+            }
+        }
+        return (raw, _) -> raw.key();
+    }
+
+    private static KeyRule.Spelling spelling(@Nullable Serializer<?> given, String topic, TaskEnvironment environment) {
+        Supplier<Serializer<Object>> serializer = Suppliers.memoize(() -> environment.keySerializer(given));
+        return (raw, key) -> {
+            try {
+                return serializer.get().serialize(topic, new RecordHeaders(), key);
+            } catch (Exception e) { // also checked ones, which other languages throw undeclared
+                LOG.trace(
+                        "the key at offset {} is not checked, since it cannot be written for {}",
+                        raw.offset(),
+                        topic,
+                        e);
+                return null;
+            }
+        };
+    }
+
+    /** Returns whether any of some inputs follows a rule. */
+    private static Supplier<Verdict> observe(List<InputQueue> inputs, KeyRule rule) {
+        List<JoinPartner> partners = new ArrayList<>();
+        for (InputQueue input : inputs) {
+            var partner = new JoinPartner(rule, input.partition().partition());
+            input.watch(partner::observe);
+            partners.add(partner);
+        }
+        return () -> {
+            Verdict best = Verdict.DIFFERS;
+            for (JoinPartner partner : partners) {
+                if (partner.verdict() == Verdict.FOLLOWS) {
+                    return Verdict.FOLLOWS;
+                }
+                best = partner.verdict() == Verdict.OPEN ? Verdict.OPEN : best;
+            }
+            return best;
+        };
+    }
+
+    private static String remedy(TopicRef table, List<TopicRef> others) {
+        return "Its producer has another partitioner, as librdkafka does by default, or writes keys differently from this application's serde."
+                + " Read the topic with stream(\"" + table.name() + "\").repartition().toTable()"
+                + (others.isEmpty()
+                        ? ""
+                        : ", and call repartition() on those of "
+                                + others.stream().map(TopicRef::name).toList() + " that have such producers too")
+                + ". Then reset the application with --to-earliest, since joins have missed rows already. To continue with such misses, list "
+                + AcceptedChanges.Kind.MISPLACED.entryFor(table.name()) + " in "
+                + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG;
+    }
+}
