@@ -1,6 +1,6 @@
 package io.streamwright.control;
 
-/** The keys of the deployment topic. No store can have such a name. */
+/** The keys of the deployment topic. */
 public final class Keys {
     public static final String PREFIX = "/";
     public static final String DRAIN = "/drain";

@@ -109,6 +109,12 @@ public final class OlderRecord {
             this.isGuarded = before.isGuarded;
         }
 
+        /** Returns whether a record is none of today's. The key of a description was its store's name, which can begin like theirs. */
+        public boolean takes(String key, @Nullable String value) {
+            return !key.startsWith(Keys.PREFIX)
+                    || (value == null ? texts.containsKey(key) : value.matches("(?s).*\norphaned=(true|false)"));
+        }
+
         /**
          * Returns today's entry if the record is a request or an event. A pause has ended with the instances that it was for.
          *

@@ -58,12 +58,15 @@ public final class OlderState {
         // A release that did not know the other entries has copied them into its savepoints.
         Map<String, Map<String, String>> entries =
                 Map.copyOf(Maps.transformValues(Maps.filterKeys(texts, OlderEntries::isOfState), OlderState::fieldsOf));
-        Map<String, StateDescription> all = new HashMap<>(Maps.transformValues(entries, OlderState::parse));
+        // The notes of the others have names of their own, such as those of stores.
+        Map<String, StateDescription> all = new HashMap<>(Maps.transformValues(
+                Maps.filterKeys(
+                        entries,
+                        key -> !key.startsWith(OlderGraph.PREFIX)
+                                && !List.of(FILL, GAPS, EDITS).contains(key)),
+                OlderState::parse));
         Optional<RecordedFill> fill =
-                Optional.ofNullable(all.get(FILL)).flatMap(entry -> fillIn(entry, requireNonNull(entries.get(FILL))));
-        all.keySet()
-                .removeIf(key -> key.startsWith(OlderGraph.PREFIX)
-                        || List.of(FILL, GAPS, EDITS).contains(key));
+                Optional.ofNullable(entries.get(FILL)).flatMap(fields -> fillIn(parse(fields), fields));
         Optional<OperatorGraph> graph = OlderGraph.read(entries);
         Set<String> inGraph = graph.stream()
                 .flatMap(known -> known.nodes().stream())

@@ -258,6 +258,9 @@ record Manifest(
                             : Map.of());
         } catch (IOException e) {
             throw new SavepointException("cannot read " + file + " (" + e + "). Check its permissions", e);
+        } catch (IllegalArgumentException e) {
+            throw new SavepointException(
+                    "cannot read " + file + " (" + e.getMessage() + "). Use the version that wrote it", e);
         }
     }
 

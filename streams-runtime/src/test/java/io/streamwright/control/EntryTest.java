@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +50,14 @@ final class EntryTest {
                         || (entry instanceof Entry.Noted(var _, Event.Unreadable event)
                                 && event.damage().isPresent()));
         assertHasEveryKind(entries);
+    }
+
+    /** Savepoints hold the state as one value. Its parts have the names of the entries above. */
+    @Test
+    void stateOfFormat1_keepsTheNamesOfItsParts() {
+        assertThat(RecordedState.class.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .containsExactly("descriptions", "graph", "fill", "gaps", "edits");
     }
 
     private static void assertHasEveryKind(List<Entry> entries) {

@@ -122,6 +122,19 @@ final class OlderRecordTest {
                 orphaned=false""");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"filled", "needs", "adopted", "/cache"})
+    void storeIsNamedLikeANoteOrAKey_keepsItsDescriptionAndItsEdits(String store) {
+        DeploymentImage image = imageOf(
+                store,
+                "shape=key-value store\ntopic=\ntopic.id=\nwritten.to=\ninputs=in:1\nsources=in\norphaned=false",
+                "application edits",
+                ORPHAN + "note." + store + "=abc:5");
+
+        assertThat(image.deployment().descriptions()).containsOnlyKeys(store);
+        assertThat(image.deployment().state().edits().places()).containsExactly(store);
+    }
+
     @Test
     void fill_isRead() {
         var fill = new RecordedFill(

@@ -163,6 +163,11 @@ public record ApplicationLog(String id, EngineLog log, boolean mayBeRetired) imp
             if (membership == null && log.topics().hasMembers(id)) {
                 throw new InvalidConfigurationException(deploymentTopic().explainPendingConversion());
             }
+            awaitTransactions(Set.of(DeploymentTopic.nameFor(id)));
+            if (!Set.copyOf(deploymentTopic().read().conversion()).equals(Set.copyOf(image.conversion()))) {
+                throw new TimeoutException("topic " + DeploymentTopic.nameFor(id)
+                        + " has changed since this command read it. Run the command again");
+            }
             transaction.run();
             awaitTransactions(Set.of(DeploymentTopic.nameFor(id))); // or the next reader would convert it again
         }

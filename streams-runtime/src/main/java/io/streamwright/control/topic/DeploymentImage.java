@@ -312,7 +312,7 @@ public final class DeploymentImage {
             }
             String name = new String(key, UTF_8);
             String text = value == null ? null : new String(value, UTF_8);
-            if (name.startsWith(Keys.PREFIX)) {
+            if (!older.takes(name, text)) {
                 add(Entry.decode(name, text), record);
                 return;
             }

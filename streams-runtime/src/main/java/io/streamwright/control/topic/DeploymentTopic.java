@@ -150,6 +150,7 @@ public record DeploymentTopic(EngineLog log, String applicationId) {
     /** Words the refusal to write while instances run that have not converted the record. */
     public String explainPendingConversion() {
         return "application " + applicationId + " runs, and has not converted topic " + name()
-                + " to the present format. Stop all its instances, and upgrade it as docs/change/release-notes.md says";
+                + " to the present format. Stop all its instances, and upgrade it as docs/change/release-notes.md says."
+                + " If it may not write that topic, run this command once while it is stopped";
     }
 }

@@ -42,7 +42,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     /** Changes the record as it is after fencing, so that no other instance's change is lost. */
     public void update(UnaryOperator<Deployment> change) {
         commit(() -> {
-            DeploymentImage image = topic.read();
+            DeploymentImage image = readToChange();
             return afterConversion(image, image.deployment().changesTo(change.apply(image.deployment())));
         });
     }
@@ -63,16 +63,25 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
         commit(() -> {
             boolean concernsTasks = differForTasks(before, after);
             boolean mayBeStale = concernsTasks && topic.hasOpenTransaction();
-            DeploymentImage image = topic.read();
+            DeploymentImage image = readToChange();
             Deployment present = image.deployment();
             if (mayBeStale
                     || differForTasks(before, present)
                     || (concernsTasks && !present.state().equals(before.state()))) {
-
                 throw new TimeoutException("another instance or a command is changing topic " + topic.name());
             }
             return afterConversion(image, before.changesTo(after));
         });
+    }
+
+    /** A conversion writes every value. If a command's open transaction hid an earlier one, it would undo all changes since. */
+    private DeploymentImage readToChange() {
+        boolean mayBeStale = topic.hasOpenTransaction();
+        DeploymentImage image = topic.read();
+        if (mayBeStale && image.awaitsConversion()) {
+            throw new TimeoutException("a command has an open transaction in topic " + topic.name());
+        }
+        return image;
     }
 
     private static List<Entry> afterConversion(DeploymentImage image, List<Entry> changes) {

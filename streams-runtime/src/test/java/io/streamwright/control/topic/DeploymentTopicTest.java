@@ -3,19 +3,25 @@ package io.streamwright.control.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.History;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
+import io.streamwright.control.Keys;
+import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentImage.Presence;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.client.TransactionalWriter;
+import io.streamwright.log.client.WriterOptions;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.SteppedLoops;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads, writes and follows the topic on an embedded log. */
 final class DeploymentTopicTest {
     private static final Entry.Drain DRAIN = new Entry.Drain(7, Map.of(), Set.of(), Optional.empty());
+    private static final Entry OLDER_STORE = new Entry.Damaged(
+            "store",
+            "shape=key-value store\ntopic=\ntopic.id=\nwritten.to=\ninputs=in:1\nsources=in\norphaned=false",
+            "");
 
     @TempDir
     private Path directory;
@@ -110,6 +120,45 @@ final class DeploymentTopicTest {
 
         assertThat(topic.read().deployment().corrections()).isEqualTo(ofOther);
         assertThat(topic.read().deployment().topicIds()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void openTransactionOfACommandMayHideAConversion_recordIsNotConvertedUntilItEnds() {
+        command(OLDER_STORE);
+        var writer = new DeploymentWriter(topic, Clock.system());
+        try (TransactionalWriter killed =
+                log.openWriter(new WriterOptions("command", Duration.ofMinutes(5), Duration.ofMinutes(1)))) {
+            killed.begin();
+            // The embedded log writes a small transaction only at its commit.
+            topic.append(killed, Collections.nCopies(60, new Entry.Damaged(Keys.PAUSE, "x".repeat(200_000), "")));
+            killed.flush().join();
+            await().until(topic::hasOpenTransaction);
+
+            assertThatThrownBy(() -> writer.update(same -> same)).isInstanceOf(TimeoutException.class);
+
+            killed.abort().join();
+        }
+        await().until(() -> !topic.hasOpenTransaction());
+        writer.update(same -> same);
+
+        assertThat(writer.readSettled().descriptions()).containsOnlyKeys("store");
+        assertThat(topic.read().awaitsConversion()).isFalse();
+    }
+
+    @Test
+    void instanceConvertsTheRecordAfterACommandHasReadIt_commandDoesNotUndoThat() {
+        command(OLDER_STORE);
+        History history = History.of(log, "app");
+        var writer = new DeploymentWriter(topic, Clock.system());
+        writer.update(older -> older.withState(older.state().withEach(StateDescription::orphaned)));
+
+        try (TransactionalWriter replay = new ApplicationLog("app", log).openWriter()) {
+            assertThatThrownBy(() -> history.noteReplays(replay, Map.of()))
+                    .hasMessageEndingWith("Run the command again");
+        }
+
+        assertThat(writer.readSettled().descriptions().get("store").isOrphaned())
+                .isTrue();
     }
 
     @Test
