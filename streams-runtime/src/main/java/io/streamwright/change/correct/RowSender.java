@@ -127,8 +127,9 @@ final class RowSender implements AutoCloseable {
 
     /** The bytes may be of another serde. Only a key that gives the same bytes again certainly belongs to this task. */
     private Optional<Object> keyOf(Part part, StaleKey stale) {
-        // Otherwise any of them can have taken its place.
-        List<String> keyStores = stores.contains(part.store()) ? List.of(part.store()) : List.copyOf(stores);
+        // If the store is gone, any of the present ones can have taken its place.
+        boolean isOwn = stores.contains(part.store()) || path.buffers().contains(part.store());
+        List<String> keyStores = isOwn ? List.of(part.store()) : List.copyOf(stores);
         String difference = "it reads them as other keys";
         try {
             Optional<Object> key =

@@ -197,6 +197,26 @@ final class CorrectedOutputsTest extends OutputsFixture {
     }
 
     @Test
+    void bufferOfASuppressionHasAnotherSchemaIdThanItsTable_itsKeysAreCorrected() {
+        Serde<String> withIds = Serdes.serdeFrom(
+                (topic, key) -> ((topic.contains("waiting") ? "1" : "2") + key).getBytes(StandardCharsets.UTF_8),
+                (_, key) -> new String(key, StandardCharsets.UTF_8).substring(1));
+        View suppressed = (orders, _) -> orders.mapValues(
+                        product -> product,
+                        Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("mapped")
+                                .withKeySerde(withIds))
+                .suppress(Suppressed.<String>untilTimeLimit(Duration.ofDays(1), Suppressed.BufferConfig.unbounded())
+                        .withName("waiting"))
+                .toStream()
+                .to("out", Produced.keySerde(Serdes.String()));
+
+        restore(backupWithoutSecondOrder(suppressed));
+        note(Warnings.of(CorrectionFeed.class, () -> run(suppressed)));
+
+        assertExactly("{}");
+    }
+
+    @Test
     void sessionThatMergesWhenItIsRepeated_leavesTheOutput() {
         Serde<Windowed<String>> keys = Serdes.serdeFrom(
                 (topic, key) -> (key.key() + key.window().end()).getBytes(StandardCharsets.UTF_8),
