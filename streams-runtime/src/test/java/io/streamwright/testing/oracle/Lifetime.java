@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -20,6 +21,8 @@ final class Lifetime implements AutoCloseable {
 
     /** Lets a fill outlast the start of a command. */
     private static final long SLOW_COMMIT_MS = 900;
+
+    private static final Set<Action> READING_AGAIN = Set.of(Action.RESET, Action.RESTORE, Action.SHADOW);
 
     private final Choices choices;
     private final Path savepoints;
@@ -137,6 +140,9 @@ final class Lifetime implements AutoCloseable {
 
     /** Returns false if the action was refused. */
     private boolean take(Action action, Step step) {
+        if (tally.hasTaken(Action.RESCALE) && READING_AGAIN.contains(action)) {
+            acceptMisplacedRows();
+        }
         return switch (action) {
             case DEPLOY -> deploy(step);
             case SKIP -> skip(step);
@@ -147,7 +153,7 @@ final class Lifetime implements AutoCloseable {
             case EDIT -> repair(step, () -> repairs.edit(step));
             case MOVE -> repair(step, () -> repairs.move(step));
             case RESET -> repair(step, () -> repairs.reset(step));
-            case RESCALE -> rescale(step);
+            case RESCALE -> application.rescale(step, rescaling -> repairs.rescale(step, rescaling));
             case DRAIN -> drain(step);
             case CLEAN -> clean(step);
             case SHADOW -> shadow(step);
@@ -157,19 +163,15 @@ final class Lifetime implements AutoCloseable {
         };
     }
 
-    /** A reset or a shadow may later read rows in their former partitions. The user leaves that risk to the questions of those commands. */
-    private boolean rescale(Step step) {
-        boolean isDone = application.rescale(step, rescaling -> repairs.rescale(step, rescaling));
-        if (isDone) {
-            app.changeSetting(
-                    StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
-                    app.cluster().topics().names().stream()
-                            .filter(topic -> !topic.startsWith(app.id() + "-"))
-                            .sorted()
-                            .map(topic -> "misplaced:" + topic)
-                            .toList());
-        }
-        return isDone;
+    /** Input from before a rescale has rows in their former partitions. The user leaves that risk to the questions of the commands. */
+    private void acceptMisplacedRows() {
+        app.changeSetting(
+                StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
+                app.cluster().topics().names().stream()
+                        .filter(topic -> !topic.startsWith(app.id() + "-"))
+                        .sorted()
+                        .map(topic -> "misplaced:" + topic)
+                        .toList());
     }
 
     private boolean deploy(Step step) {
