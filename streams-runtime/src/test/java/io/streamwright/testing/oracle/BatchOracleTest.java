@@ -267,6 +267,8 @@ final class BatchOracleTest {
         "957585840, ''",
         "847580797, ',LIFETIME'",
         "960025790, ',LIFETIME'",
+        "290577444, ',LIFETIME'",
+        "290577446, ',LIFETIME'",
         "244664625, ',LIFETIME,SWITCHES'",
         "270108049, ',LIFETIME,SWITCHES'",
         "1045308854, ',LIFETIME,SWITCHES'"

@@ -17,6 +17,7 @@ import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.VersionedKeyValueStore;
+import io.streamwright.store.changelog.Divergence;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.KeyRange;
@@ -54,7 +55,10 @@ final class StoreAudit implements AutoCloseable {
     private final SimulatedApp app;
     private final Map<TaskId, StandbyTask> copies = new HashMap<>();
     /** By application id. */
-    private final Map<String, Map<TopicPartition, Long>> inputOffsets = new HashMap<>();
+    private final Map<String, Map<TopicPartition, OffsetAndMetadata>> inputOffsets = new HashMap<>();
+
+    /** The replays that each copy of a source topic has. */
+    private final Map<TopicPartition, Long> revisions = new HashMap<>();
 
     private final Map<SimulatedInstance, Map<TopicPartition, Verified>> verified = new HashMap<>();
 
@@ -81,8 +85,12 @@ final class StoreAudit implements AutoCloseable {
         }
     }
 
-    private Map<TopicPartition, Long> offsetsOf(SimulatedApp side) {
-        return inputOffsets.computeIfAbsent(side.id(), any -> new HashMap<>());
+    private Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
+        return inputOffsets.computeIfAbsent(app.id(), any -> new HashMap<>());
+    }
+
+    private long offsetOf(TopicPartition input) {
+        return committedOffsets().getOrDefault(input, new OffsetAndMetadata(0)).offset();
     }
 
     private void check(Transaction transaction) {
@@ -91,14 +99,14 @@ final class StoreAudit implements AutoCloseable {
         inputOffsets.putIfAbsent(app.id(), new HashMap<>()); // it may have moved
         Maps.filterKeys(inputOffsets, transaction::hasOffsetsOf)
                 .values()
-                .forEach(offsets ->
-                        offsets.putAll(Maps.transformValues(transaction.offsets(), OffsetAndMetadata::offset)));
+                .forEach(offsets -> offsets.putAll(transaction.offsets()));
     }
 
     /** Prepares for another topology, or other changelogs. */
     void forgetTasks() {
         close();
         copies.clear();
+        revisions.clear();
         app.deleteCopies();
         verified.values().forEach(Map::clear);
     }
@@ -168,7 +176,7 @@ final class StoreAudit implements AutoCloseable {
     private boolean wasCompacted(Bytes key, Bytes row, TopicPartition name) {
         Partition input = app.cluster().partition(name);
         byte[] value = Arrays.copyOfRange(row.get(), Long.BYTES, row.get().length);
-        return input.committed(0, offsetsOf(app).getOrDefault(name, 0L)).stream()
+        return input.committed(0, offsetOf(name)).stream()
                 .filter(record -> Arrays.equals(record.key(), key.get()))
                 .filter(record -> input.isCompacted(record.offset()))
                 .anyMatch(record -> Arrays.equals(record.value(), value));
@@ -176,7 +184,17 @@ final class StoreAudit implements AutoCloseable {
 
     private void restore(Replica store, Partition changelog) {
         TopicPartition name = changelog.name();
-        long endOffset = store.endsAtCommittedOffset() ? offsetsOf(app).getOrDefault(name, 0L) : changelog.endOffset();
+        long endOffset = store.endsAtCommittedOffset() ? offsetOf(name) : changelog.endOffset();
+        if (store
+                .endsAtCommittedOffset()) { // as in a real restore, the offsets tell which records were skipped or
+                                            // replayed
+            store.committed(Map.copyOf(committedOffsets()));
+            long revision = store.revisionAt(committedOffsets()).orElse(0);
+            if (revisions.getOrDefault(name, 0L) != revision) {
+                store.clear(new Divergence(Divergence.Kind.OUTDATED, "skipped records were replayed"));
+                revisions.put(name, revision);
+            }
+        }
         for (List<LogRecord> records = recordsFor(store, changelog, endOffset);
                 !records.isEmpty();
                 records = recordsFor(store, changelog, endOffset)) {
