@@ -159,7 +159,7 @@ public final class DeploymentCodec {
                 var map = ImmutableMap.builder();
                 in.object(_ -> read(in, argument(type, 1)))
                         .forEach((key, value) -> map.put(parse(key, argument(type, 0)), value));
-                yield map.buildOrThrow();
+                yield map.build();
             }
             case "ImmutableSetMultimap" -> {
                 var map = ImmutableSetMultimap.<String, String>builder();
@@ -171,7 +171,7 @@ public final class DeploymentCodec {
                 in.object(_ -> in.object(_ -> read(in, argument(type, 2))))
                         .forEach((row, cells) -> cells.forEach((column, cell) ->
                                 table.put(parse(row, argument(type, 0)), parse(column, argument(type, 1)), cell)));
-                yield table.buildOrThrow();
+                yield table.build();
             }
             default -> parse(in.text(), raw);
         };
