@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("broker")
 final class StartRequestsTest extends RestoreFixture {
     /** Each takes one or two round trips. */
-    private static final int MAX_CALLS_IN_SEQUENCE = 29;
+    private static final int MAX_CALLS_IN_SEQUENCE = 31;
 
     private final String output = id + "-out";
 

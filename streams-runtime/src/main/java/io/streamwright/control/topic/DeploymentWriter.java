@@ -76,12 +76,14 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
 
     /** A conversion writes every value. If a command's open transaction hid an earlier one, it would undo all changes since. */
     private DeploymentImage readToChange() {
-        boolean mayBeStale = topic.hasOpenTransaction();
         DeploymentImage image = topic.read();
-        if (mayBeStale && image.awaitsConversion()) {
+        if (!image.awaitsConversion()) {
+            return image;
+        }
+        if (topic.hasOpenTransaction()) {
             throw new TimeoutException("a command has an open transaction in topic " + topic.name());
         }
-        return image;
+        return topic.read(); // one may have ended since
     }
 
     private static List<Entry> afterConversion(DeploymentImage image, List<Entry> changes) {

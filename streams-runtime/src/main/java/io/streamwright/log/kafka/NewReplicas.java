@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.Refusals;
 import java.util.Collection;
@@ -42,7 +43,7 @@ final class NewReplicas {
     private final Choice configured;
 
     // Volatile: set by the thread that starts an application, and read by all that create topics.
-    private volatile Supplier<Set<String>> inputs = Set::of;
+    private volatile Supplier<Safety> ofInputs = () -> Safety.LEAST;
 
     /**
      * The replication that a request asks for. An empty value is left to the brokers.
@@ -71,8 +72,9 @@ final class NewReplicas {
         this.configured = new Choice(configuredFactor, OptionalInt.empty());
     }
 
-    void follow(Supplier<Set<String>> topics) {
-        inputs = topics;
+    /** The inputs are looked up once, when the first topic is created. */
+    void follow(Supplier<Set<String>> inputs) {
+        ofInputs = Suppliers.memoize(() -> safetyOf(inputs.get()));
     }
 
     /** Returns the choice of the settings alone. */
@@ -82,7 +84,7 @@ final class NewReplicas {
 
     /** Returns the choice for topics that are about to be created. */
     Choice choose(Collection<TopicSpec> specs) {
-        Safety needed = specs.isEmpty() ? Safety.LEAST : ofInputs();
+        Safety needed = specs.isEmpty() ? Safety.LEAST : ofInputs.get();
         // With fewer replicas, the input's minimum could stop writes at the loss of one broker.
         if (needed.factor == 1
                 || configured.factor.filter(own -> own < needed.factor).isPresent()) {
@@ -101,8 +103,7 @@ final class NewReplicas {
         return new Choice(factor, raisesMinimum ? OptionalInt.of(needed.minInSync) : OptionalInt.empty());
     }
 
-    private Safety ofInputs() {
-        Set<String> names = inputs.get();
+    private Safety safetyOf(Set<String> names) {
         return names.isEmpty()
                 ? Safety.LEAST
                 : settings.effectiveOfTopics(names).entrySet().stream()
