@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class InputQueue {
     private long addedPayloadBytes;
     private @Nullable KeptInput kept;
     private @Nullable Watcher watcher;
+    private @Nullable Consumer<LogRecord> arrivals;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -93,6 +95,11 @@ public final class InputQueue {
                     earlier.taking(raw, key);
                     added.taking(raw, key);
                 };
+    }
+
+    /** Shows each fetched record to a listener, before any record of its batch is taken. Call it at most once. */
+    public void watchArrivals(Consumer<LogRecord> listener) {
+        arrivals = listener;
     }
 
     /** Returns the number of records that may be processed. */
@@ -229,6 +236,9 @@ public final class InputQueue {
     public long add(FetchedRecords records, long maxBytes) {
         List<LogRecord> all = records.records();
         int count = append(all, maxBytes);
+        if (arrivals != null) {
+            all.subList(0, count).forEach(arrivals);
+        }
         fetchedOffset =
                 count == all.size() ? records.nextOffset() : all.get(count).offset();
         countHidden();
