@@ -2,6 +2,8 @@ package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.streamwright.dsl.fixture.KafkaWrittenTopologies;
 import io.streamwright.dsl.fixture.WrittenTopologies;
 import io.streamwright.testing.DriverComparison.Seen;
@@ -18,13 +20,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The writes of processors to the stores of tables are forwarded as in Kafka Streams. */
+/** The writes of processors to the stores of tables are forwarded as in Kafka Streams, and also without a cache. */
 @Tag("slow")
 final class TableWritesDifferentialTest {
     private static final List<String> VALUES = List.of("a", "b", "delete", "null", "absent", "all");
 
     static Set<String> topologies() {
-        return WrittenTopologies.all().keySet();
+        return Sets.difference(WrittenTopologies.all().keySet(), uncachedTopologies());
+    }
+
+    static Set<String> uncachedTopologies() {
+        return ImmutableSet.of("caching disabled", "versions");
     }
 
     @ParameterizedTest
@@ -42,16 +48,35 @@ final class TableWritesDifferentialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source table", "cogroup", "time windows", "punctuator"})
-    void cacheSizeZero_streamIsAsInKafkaStreamsButOnlyOurCountIsTrue(String topology, @TempDir Path directory) {
+    void cacheSizeZero_onlyOurStreamAndCountHaveTheWrites(String topology, @TempDir Path directory) {
         DriverComparison comparison = comparison(topology, directory, "0");
         Seen theirs = comparison.theirs(input(topology));
 
         Seen ours = comparison.ours(input(topology));
 
-        assertThat(ours.records.get("out1")).isNotEmpty().isEqualTo(theirs.records.get("out1"));
+        assertAddsWrites(ours, theirs);
         String rows = "<" + ours.stores.get("rows").size() + ",";
         assertThat(ours.stores.get("count").get("all")).startsWith(rows);
         assertThat(theirs.stores.get("count").get("all")).doesNotStartWith(rows);
+    }
+
+    @ParameterizedTest
+    @MethodSource("uncachedTopologies")
+    void tableHasNoCache_onlyOurStreamHasTheWrites(String topology, @TempDir Path directory) {
+        DriverComparison comparison = comparison(topology, directory, "10485760");
+        Seen theirs = comparison.theirs(input(topology));
+
+        Seen ours = comparison.ours(input(topology));
+
+        assertAddsWrites(ours, theirs);
+        theirs.records.forEach((topic, records) ->
+                assertThat(ours.records.get(topic)).as(topic).containsSubsequence(records));
+    }
+
+    private static void assertAddsWrites(Seen ours, Seen theirs) {
+        assertThat(ours.records.get("out1"))
+                .containsSubsequence(theirs.records.get("out1"))
+                .hasSizeGreaterThan(theirs.records.get("out1").size());
     }
 
     private static DriverComparison comparison(String topology, Path directory, String cacheBytes) {
