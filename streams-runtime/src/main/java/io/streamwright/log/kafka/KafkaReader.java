@@ -249,6 +249,12 @@ final class KafkaReader implements LogReader {
             deletedTopics.forget(outOfRange.partitions());
             throw outOfRange;
         } catch (TopicAuthorizationException refused) {
+            // The consumer forgets these leaders. With an epoch to validate, it would not ask for them before
+            // metadata.max.age.ms.
+            positions.replaceAll(
+                    (partition, position) -> refused.unauthorizedTopics().contains(partition.topic())
+                            ? new OffsetAndMetadata(position.offset())
+                            : position);
             throw acls.explainTopic(refused, AclOperation.READ, refused.unauthorizedTopics());
         }
     }

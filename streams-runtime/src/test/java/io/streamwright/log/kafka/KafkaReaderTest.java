@@ -30,6 +30,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -106,6 +107,17 @@ final class KafkaReaderTest {
         assertThatThrownBy(this::poll).isSameAs(refused);
         assertThat(poll()).isEqualTo(range(40, 70));
         assertThat(Iterables.getLast(seeks)).isEqualTo(new OffsetAndMetadata(40, Optional.of(LEADER_EPOCH), ""));
+    }
+
+    @Test
+    void topicIsDenied_seekHasNoLeaderEpoch_soTheConsumerAsksForTheLeaderAgain() {
+        assertThat(poll()).isEqualTo(range(0, 30));
+        failuresBefore.put(calls + 1, new TopicAuthorizationException(Set.of(PARTITION.topic())));
+
+        assertThatThrownBy(this::poll).isInstanceOf(TopicAuthorizationException.class);
+
+        assertThat(poll()).isEqualTo(range(30, 60));
+        assertThat(Iterables.getLast(seeks)).isEqualTo(new OffsetAndMetadata(30));
     }
 
     @Test
