@@ -1,6 +1,5 @@
 package io.streamwright.control;
 
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.streamwright.control;
 
-
 /**
  * Something that a node reads at its present value, however old its input is. A store behind such a node can differ between two
  * applications with the same offsets.

@@ -185,9 +185,8 @@ final class StoreAudit implements AutoCloseable {
     private void restore(Replica store, Partition changelog) {
         TopicPartition name = changelog.name();
         long endOffset = store.endsAtCommittedOffset() ? offsetOf(name) : changelog.endOffset();
-        if (store
-                .endsAtCommittedOffset()) { // as in a real restore, the offsets tell which records were skipped or
-                                            // replayed
+        if (store.endsAtCommittedOffset()) { // as in a real restore, the offsets tell which records were skipped or
+            // replayed
             store.committed(Map.copyOf(committedOffsets()));
             long revision = store.revisionAt(committedOffsets()).orElse(0);
             if (revisions.getOrDefault(name, 0L) != revision) {
