@@ -116,7 +116,7 @@ enum Defect {
                         "openWriter",
                         (TransactionalWriter writer) -> resumingWhenLive(writer, log));
             case SWITCH_OVERLOOKS_TIMING -> SwitchDefects.hidingTiming(log);
-            case SWITCH_OVERLOOKS_AN_EMPTY_STORE -> SwitchDefects.emptying(log, "note.stores");
+            case SWITCH_OVERLOOKS_AN_EMPTY_STORE -> SwitchDefects.hidingGaps(log);
             case SWITCH_OVERLOOKS_LOST_INPUT -> SwitchDefects.hidingLostInput(log);
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->

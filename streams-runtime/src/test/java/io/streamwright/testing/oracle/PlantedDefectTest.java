@@ -58,16 +58,16 @@ final class PlantedDefectTest {
 
     static Stream<Case> cases() {
         return Stream.of(
-                new Case(Defect.OFFSETS_LEFT_OUT, TransactionAudit.ATOMIC, "", 0),
+                new Case(Defect.OFFSETS_LEFT_OUT, TransactionAudit.ATOMIC, "", 1),
                 new Case(
                         Defect.COMMIT_SENT_AFTER_ITS_TASK_MOVED,
                         TransactionAudit.OWNER,
                         "SEVERAL_INSTANCES,ZOMBIES",
-                        84),
+                        144),
                 new Case(Defect.STORE_COMMITTED_BEFORE_ITS_TRANSACTION, StoreAudit.EQUAL, "", 3),
                 new Case(Defect.ID_REUSED_OVER_A_SKIPPED_MARKER, TransactionAudit.MARKERS, "OUTAGES", 27),
                 new Case(Defect.DOUBT_HOLDS_COMMITS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER", 14),
-                new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 8),
+                new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 14),
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
                 new Case(
@@ -77,14 +77,14 @@ final class PlantedDefectTest {
                         Defect.RESUMED_BEFORE_ALL_ARE_LIVE,
                         SwitchAudit.ALL_LIVE,
                         "LIFETIME,SWITCHES,SEVERAL_INSTANCES,REBALANCES",
-                        25),
+                        37),
                 new Case(Defect.SWITCH_OVERLOOKS_TIMING, Batches.ONCE, "LIFETIME,STREAMS,SWITCHES,BATCHES", 0),
                 new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 4),
                 new Case(Defect.SWITCH_OVERLOOKS_LOST_INPUT, Judge.OUTPUTS, "LIFETIME,SWITCHES,CLEANING", 18),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, REPLAYS, 11),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, REPLAYS, 60),
                 new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, REPLAYS, 60),
-                new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, Judge.STORES, "LIFETIME,SEVERAL_INSTANCES", 7),
+                new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, Judge.STORES, "LIFETIME,SEVERAL_INSTANCES", 9),
                 new Case(Defect.START_OVERLOOKS_A_DRAIN, DrainAudit.HOLDS, "LIFETIME,STREAMS,DRAINS", 10),
                 new Case(Defect.START_LOSES_ITS_PLACE_IN_THE_HISTORY, Lifetime.RESULTS, REPLAYS + ",RESTORES", 11));
     }

@@ -51,7 +51,7 @@ final class SwitchDefects {
     /** Hides both the losses that a shadow has recorded, and those that the switch looks for. */
     static EngineLog hidingLostInput(EngineLog log) {
         return plant(
-                emptying(log, "partial"),
+                rewriting(log, "(\npartial=).*", "$1"),
                 topics -> Proxies.around(
                         LogAdmin.class,
                         topics,
@@ -59,8 +59,13 @@ final class SwitchDefects {
                                 method.equals("intactEndOffset") ? OptionalLong.of((long) arguments[2]) : call.get()));
     }
 
-    /** Empties a field in the records that describe a shadow. */
-    static EngineLog emptying(EngineLog log, String field) {
+    /** Hides the stores that a deployment record notes as begun empty. */
+    static EngineLog hidingGaps(EngineLog log) {
+        return rewriting(log, "(\"gaps\":\\{)[^}]*", "$1");
+    }
+
+    /** Changes the text of the records that describe a shadow. */
+    private static EngineLog rewriting(EngineLog log, String regex, String replacement) {
         UnaryOperator<LogRecord> change = record -> record.value() == null
                 ? record
                 : new LogRecord(
@@ -68,7 +73,7 @@ final class SwitchDefects {
                         record.timestamp(),
                         record.key(),
                         new String(record.value(), ISO_8859_1)
-                                .replaceAll("(\n" + field + "=).*", "$1")
+                                .replaceAll(regex, replacement)
                                 .getBytes(ISO_8859_1),
                         record.headers());
         return Proxies.mapping(
