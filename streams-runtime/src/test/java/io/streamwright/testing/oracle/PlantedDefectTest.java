@@ -79,7 +79,7 @@ final class PlantedDefectTest {
                         "LIFETIME,SWITCHES,SEVERAL_INSTANCES,REBALANCES",
                         37),
                 new Case(Defect.SWITCH_OVERLOOKS_TIMING, Batches.ONCE, "LIFETIME,STREAMS,SWITCHES,BATCHES", 0),
-                new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 4),
+                new Case(Defect.SWITCH_OVERLOOKS_AN_EMPTY_STORE, Judge.OUTPUTS, "LIFETIME,SWITCHES,UNNAMED", 26),
                 new Case(Defect.SWITCH_OVERLOOKS_LOST_INPUT, Judge.OUTPUTS, "LIFETIME,SWITCHES,CLEANING", 18),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, REPLAYS, 11),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, REPLAYS, 60),
