@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If this member has asked for a commit since it last joined, the read must return that commit. Otherwise the transaction was
  *       aborted, or the response is old. A rebalance decides which.
  *   <li>All other commits precede that join, which has written a generation or a static member's new id. So the coordinator of the join must
- *       return the same offsets, to the member's consumer.
+ *       return the same offsets, to the member's consumer. If that has opened a connection since, it may have turned to a former coordinator,
+ *       and must join again.
  * </ul>
  *
  * <p>Thread-safe, but only the thread that polls the consumer may call {@link #serve}.
@@ -46,9 +47,25 @@ final class CurrentOffsets {
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable ConsumerGroupMetadata> doubted = new AtomicReference<>();
 
+    /** Owner: the thread that polls the consumer. */
+    private double connectionsAtJoin;
+
     CurrentOffsets(Consumer<?, ?> consumer, Runnable requestRebalance) {
         this.consumer = consumer;
         this.requestRebalance = requestRebalance;
+    }
+
+    /** Call it when the coordinator has responded with the member's assignment. */
+    void joined() {
+        connectionsAtJoin = connections();
+    }
+
+    /** Returns how many connections the consumer has opened. */
+    private double connections() {
+        return consumer.metrics().entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals("connection-creation-total"))
+                .mapToDouble(metric -> ((Number) metric.getValue().metricValue()).doubleValue())
+                .sum();
     }
 
     /** Notes the offsets of a transaction, before its commit is requested. */
@@ -110,7 +127,7 @@ final class CurrentOffsets {
         Read read = reads.peek();
         if (read != null) {
             try {
-                read.reply().complete(consumer.committed(read.partitions(), READ_LIMIT));
+                read.reply().complete(readFromCoordinatorOfJoin(read.partitions()));
             } catch (WakeupException woken) {
                 throw woken;
             } catch (KafkaException failure) {
@@ -119,6 +136,16 @@ final class CurrentOffsets {
             reads.remove(read);
         }
         return !reads.isEmpty();
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> readFromCoordinatorOfJoin(Set<TopicPartition> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions, READ_LIMIT);
+        if (connections() != connectionsAtJoin) {
+            requestRebalance.run();
+            throw new UnstableOffsetCommitException(
+                    "the member may have changed its coordinator: a rebalance must confirm the offsets");
+        }
+        return offsets;
     }
 
     private record Commit(OffsetAndMetadata offset, ConsumerGroupMetadata member) {}

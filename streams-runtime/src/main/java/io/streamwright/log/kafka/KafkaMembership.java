@@ -119,6 +119,7 @@ final class KafkaMembership implements GroupMembership {
         config.put(GroupAssignor.REBALANCES, rebalances);
         this.consumer = ClassLoading.call(() -> clients.getConsumer(config));
         this.offsets = new CurrentOffsets(consumer, this::requestRound);
+        rebalances.atEachAssignment(offsets::joined);
         this.acls = AclFailures.of(config);
         this.peers = new KafkaPeers(this, rebalances, consumer::wakeup, settings, clients, admin);
         this.thread = LoopThread.start(threadName, this::run);

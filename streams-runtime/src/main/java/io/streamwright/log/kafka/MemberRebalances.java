@@ -54,10 +54,16 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     private int joinAttempts;
 
     private @Nullable RuntimeException refusal;
+    private Runnable atAssignment = () -> {};
 
     MemberRebalances(String protocol, GroupParticipant participant) {
         this.protocol = protocol;
         this.participant = participant;
+    }
+
+    /** Sets what runs first when an assignment arrives. Call it before the consumer is polled. */
+    void atEachAssignment(Runnable action) {
+        atAssignment = action;
     }
 
     @Override
@@ -170,6 +176,7 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
 
     @Override
     public void assigned(ConsumerGroupMetadata newPlace, byte[] part) {
+        atAssignment.run();
         ConsumerGroupMetadata last = place;
         if (last != null && hasMissedRebalance(last, newPlace)) {
             participant.lost();

@@ -93,6 +93,23 @@ final class CurrentOffsetsTest {
     }
 
     @Test
+    void allClientsTurnToAFormerCoordinatorAfterTheJoin_noRecordIsRepeated() {
+        try (var _ = start()) {
+            process("a");
+            clients.rememberOffsets();
+            process("b");
+        }
+        clients.oldResponses.set(OLD_RESPONSES);
+        clients.reconnects.set(true);
+
+        try (var _ = start()) {
+            process("c");
+        }
+
+        assertThat(copies()).containsExactly("a", "b", "c");
+    }
+
+    @Test
     void allClientsMissACommitWhoseResponseWasLost_noRecordIsRepeated() {
         try (var _ = start()) {
             process("a");
@@ -158,6 +175,9 @@ final class CurrentOffsetsTest {
         /** A member that is with a former coordinator finds the present one in its next rebalance. */
         volatile int staleGeneration = Integer.MIN_VALUE;
 
+        /** Whether the member connects to a former coordinator for its next read. */
+        final AtomicBoolean reconnects = new AtomicBoolean();
+
         volatile int generation;
         private volatile ListConsumerGroupOffsetsResult old;
 
@@ -189,6 +209,10 @@ final class CurrentOffsetsTest {
         private Object asMember(Consumer<?, ?> consumer, String method, Supplier<Object> call) {
             if (method.equals("poll") || method.equals("committed")) {
                 generation = consumer.groupMetadata().generationId();
+            }
+            if (method.equals("committed") && reconnects.getAndSet(false)) {
+                staleGeneration = generation;
+                consumer.endOffsets(Set.of(output)); // opens a connection
             }
             return method.equals("committed") && generation == staleGeneration
                     ? KafkaFailures.await(old.partitionsToOffsetAndMetadata())
