@@ -3,6 +3,7 @@ package io.streamwright.control;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import io.streamwright.StreamsConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -14,9 +15,16 @@ import org.apache.kafka.common.TopicPartition;
  * @param outputs empty until the next start if a restore does not know them
  * @param topic has the keys
  * @param ranges where it has them, by the partition of the store
+ * @param generation is the same for the corrections of one restore or deployment, and higher for those of a later one
  */
 public record Correction(
-        Kind kind, String store, KeyLayout layout, Set<String> outputs, String topic, Map<Integer, Range> ranges) {
+        Kind kind,
+        String store,
+        KeyLayout layout,
+        Set<String> outputs,
+        String topic,
+        Map<Integer, Range> ranges,
+        int generation) {
     public Correction {
         outputs = ImmutableSortedSet.copyOf(outputs);
         ranges = ImmutableSortedMap.copyOf(ranges);
@@ -35,6 +43,11 @@ public record Correction(
     /** In a changelog, the records behind the range count too, since compaction can replace those in it. */
     public record Range(long startOffset, long endOffset) {}
 
+    /** Returns the generation of the corrections that are added to some. */
+    public static int generationAfter(List<Correction> owed) {
+        return owed.stream().mapToInt(Correction::generation).max().orElse(-1) + 1;
+    }
+
     /** Words what a user must know before an output is corrected. */
     public static String conditions(String output) {
         return "also replace what other producers have written under keys that the table has or had sent there, unless "
@@ -47,10 +60,10 @@ public record Correction(
     }
 
     public Correction withOutputs(Set<String> others) {
-        return new Correction(kind, store, layout, others, topic, ranges);
+        return new Correction(kind, store, layout, others, topic, ranges, generation);
     }
 
     public Correction withStore(String other) {
-        return new Correction(kind, other, layout, outputs, topic, ranges);
+        return new Correction(kind, other, layout, outputs, topic, ranges, generation);
     }
 }

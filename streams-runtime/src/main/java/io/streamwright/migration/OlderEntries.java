@@ -196,7 +196,8 @@ public final class OlderEntries {
                 new KeyLayout(line.text(2), line.integer(3), line.integer(4), Set.copyOf(line.list(5))),
                 Set.copyOf(line.list(6)),
                 line.text(7),
-                ranges);
+                ranges,
+                /* generation= */ 0);
     }
 
     private static OutputTopic outputTopic(Fields line) {

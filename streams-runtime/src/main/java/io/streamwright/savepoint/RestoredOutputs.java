@@ -361,8 +361,9 @@ final class RestoredOutputs implements AutoCloseable {
                     notes);
             ranges.put(number, new Correction.Range(startOffset, writtenBelow));
         });
-        recorded.add(
-                new Correction(Correction.Kind.NOTED, keys.store, keys.layout, keys.outputs, notes.topic(), ranges));
+        int generation = Correction.generationAfter(before.corrections().all());
+        recorded.add(new Correction(
+                Correction.Kind.NOTED, keys.store, keys.layout, keys.outputs, notes.topic(), ranges, generation));
     }
 
     /**

@@ -77,7 +77,8 @@ public final class RandomEntries {
                 new KeyLayout(name(), count(), count(), names()),
                 names(),
                 name(),
-                Maps.toMap(some(this::count), any -> new Correction.Range(number(), number())));
+                Maps.toMap(some(this::count), any -> new Correction.Range(number(), number())),
+                count());
     }
 
     private Event event() {

@@ -1,6 +1,5 @@
 package io.streamwright.change.correct;
 
-import com.google.common.collect.Lists;
 import io.streamwright.control.Correction;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
@@ -14,14 +13,16 @@ import io.streamwright.topology.TableStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +30,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether a key of one output has been the application's, if a filter or join without a store can keep keys from that output.
  *
- * <p><b>Rule: a key is the application's if rows that the stores have had give it a result.</b> For each store, those are its former rows, which
- * the corrections have, and its present one. Any other key may belong to another producer, and gets no tombstone.
+ * <p><b>Rule: a key is the application's if the rows that the stores had at a restore or rebuild give it a result,</b> also one that still waited in
+ * a suppression. Those are the former rows in the corrections, and else the present ones. Any other key may belong to another producer, and gets no
+ * tombstone.
  *
  * <p>Behind several stores, the former rows must be {@linkplain #add added} before any store changes. They are no part of a transaction, since the
  * corrections keep them. Confined to the task's thread.
  */
 final class FormerResults {
-    /** Enough for a join of twelve tables that all have another row. */
-    private static final int MAX_COMBINATIONS = 4_096;
-
     private static final int VERDICT_SLOT = -1;
     private static final List<StaleKey.Former> KINDS = List.of(StaleKey.Former.values());
     private static final List<Verdict> VERDICTS = List.of(Verdict.values());
@@ -77,9 +76,9 @@ final class FormerResults {
         rows.put(slot(VERDICT_SLOT, idOf(key)), new byte[] {(byte) VERDICTS.indexOf(verdict)});
     }
 
-    Verdict remembered(Object key) {
-        byte[] verdict = rows.get(slot(VERDICT_SLOT, idOf(key)));
-        return verdict == null ? Verdict.NEVER_SENT : VERDICTS.get(verdict[0]);
+    /** Returns nothing for a key that needs no verdict. */
+    Optional<Verdict> remembered(Object key) {
+        return Optional.ofNullable(rows.get(slot(VERDICT_SLOT, idOf(key)))).map(verdict -> VERDICTS.get(verdict[0]));
     }
 
     /** Returns the former rows that were added for a key. */
@@ -94,13 +93,16 @@ final class FormerResults {
                 if (stored != null) {
                     LogRecord row = RowEdits.decode(id, Arrays.copyOfRange(stored, Integer.BYTES, stored.length));
                     found.add(new Row(
-                            part.store(), KINDS.get(ByteBuffer.wrap(stored).getInt()), row));
+                            part,
+                            slot % 2 == 1,
+                            KINDS.get(ByteBuffer.wrap(stored).getInt()),
+                            row));
                 }
             }
             // A changelog has all former keys, but a restore notes only those that differ.
             if (found.size() == known && part.correction().kind() == Correction.Kind.REPLACED) {
                 var none = new LogRecord(-1, 0, id, null, LogRecord.NO_HEADERS);
-                found.add(new Row(part.store(), StaleKey.Former.KNOWN, none));
+                found.add(new Row(part, false, StaleKey.Former.KNOWN, none));
             }
         }
         return found;
@@ -112,74 +114,84 @@ final class FormerResults {
      * @param failures gets the errors of serdes and functions. A former row may be the reason for the restore or rebuild
      */
     Verdict judge(Object key, List<Row> former, TableRows.Reader reader, Consumer<RuntimeException> failures) {
-        if (former.stream().anyMatch(row -> row.kind == StaleKey.Former.ACCEPTED)) {
-            return Verdict.OWN;
-        }
-        boolean isDoubtful = former.stream().anyMatch(row -> row.kind == StaleKey.Former.UNKNOWN);
-        Map<String, List<Assumption>> choices = new LinkedHashMap<>();
-        for (Row row : former) {
-            try {
-                if (row.kind == StaleKey.Former.KNOWN) {
-                    Assumption assumption = read(row);
-                    choices.computeIfAbsent(row.store, _ -> new ArrayList<>()).add(assumption);
-                }
-            } catch (RuntimeException failure) {
-                failures.accept(failure);
-                isDoubtful = true;
+        Verdict verdict = Verdict.NEVER_SENT;
+        for (Collection<Row> state : statesOf(former)) {
+            if (has(state, StaleKey.Former.ACCEPTED)) {
+                return Verdict.OWN;
             }
-        }
-        path.buffers()
-                .forEach(buffer ->
-                        choices.computeIfAbsent(buffer, _ -> new ArrayList<>()).add(new Assumption.NoUpdate(buffer)));
-        choices.values().forEach(ofStore -> ofStore.add(new Assumption.Present()));
-        if (choices.values().stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b) > MAX_COMBINATIONS) {
-            return Verdict.DOUBTFUL;
-        }
-        List<List<Assumption>> combinations = Lists.cartesianProduct(List.copyOf(choices.values()));
-        // The last one has only present rows.
-        for (List<Assumption> combination : combinations.subList(0, combinations.size() - 1)) {
             try {
-                if (reader.findGiven(key, given(combination)) != null) {
+                if (has(state, StaleKey.Former.UNKNOWN)) {
+                    verdict = Verdict.DOUBTFUL;
+                } else if (hasResult(key, state, reader)) {
                     return Verdict.OWN;
                 }
             } catch (RuntimeException failure) {
                 failures.accept(failure);
-                isDoubtful = true;
+                verdict = Verdict.DOUBTFUL;
             }
         }
-        return isDoubtful ? Verdict.DOUBTFUL : Verdict.NEVER_SENT;
+        return verdict;
     }
 
-    private Assumption read(Row row) {
-        StateStore store = stores.store(row.store);
-        byte[] bytes = row.record.value();
-        long timestamp = row.record.timestamp();
-        boolean isBuffer = path.buffers().contains(row.store);
-        if (bytes == null) {
-            return isBuffer ? new Assumption.NoUpdate(row.store) : new Assumption.Has(row.store, null);
+    /** Returns the former rows of the stores at each restore or rebuild. A store that it has not changed had the row of the next one. */
+    private static List<Collection<Row>> statesOf(List<Row> former) {
+        List<Collection<Row>> states = new ArrayList<>();
+        Set<List<Object>> moments = new HashSet<>();
+        for (Row moment : former) {
+            if (!moments.add(List.of(moment.generation(), moment.isLater))) {
+                continue;
+            }
+            Map<String, Row> byStore = new TreeMap<>();
+            former.stream()
+                    .filter(row -> row.generation() >= moment.generation())
+                    // A restore to before a rename notes the key for both stores, of which one did not exist.
+                    .sorted(Comparator.comparingInt(Row::generation)
+                            .thenComparing(row -> row.kind == StaleKey.Former.KNOWN && row.record.value() == null)
+                            .thenComparing(row -> row.isLater != moment.isLater))
+                    .forEach(row -> byStore.putIfAbsent(row.part.store(), row));
+            states.add(byStore.values());
         }
-        Object value = isBuffer
-                ? RowEdits.emittedIn(store, bytes)
-                : RowEdits.valueIn(store, bytes, timestamp, row.record.headers());
-        return new Assumption.Has(row.store, ValueAndTimestamp.make(value, timestamp));
+        return states;
     }
 
-    private static Given given(List<Assumption> combination) {
-        Map<String, Optional<ValueAndTimestamp<Object>>> rows = new HashMap<>();
+    private static boolean has(Collection<Row> state, StaleKey.Former kind) {
+        return state.stream().anyMatch(row -> row.kind == kind);
+    }
+
+    /** Looks for the result that was emitted, and then for one that was to follow from the buffers. */
+    private boolean hasResult(Object key, Collection<Row> state, TableRows.Reader reader) {
+        Map<String, Optional<ValueAndTimestamp<Object>>> given = new HashMap<>();
         Set<String> emptyBuffers = new HashSet<>();
-        for (Assumption assumption : combination) {
-            switch (assumption) {
-                case Assumption.Has has -> rows.put(has.store, Optional.ofNullable(has.row));
-                case Assumption.NoUpdate none -> emptyBuffers.add(none.buffer);
-                case Assumption.Present _ -> {}
+        for (Row row : state) {
+            String name = row.part.store();
+            if (path.buffers().contains(name) && row.record.value() == null) {
+                emptyBuffers.add(name);
+            } else {
+                given.put(name, Optional.ofNullable(read(name, row.record)));
             }
         }
-        return new Given(rows, emptyBuffers);
+        if (reader.findGiven(key, new Given(given, emptyBuffers)) != null) {
+            return true;
+        }
+        given.keySet().removeAll(path.buffers());
+        return !path.buffers().isEmpty() && reader.findGiven(key, new Given(given, path.buffers())) != null;
+    }
+
+    private @Nullable ValueAndTimestamp<Object> read(String name, LogRecord row) {
+        StateStore store = stores.store(name);
+        byte[] bytes = row.value();
+        if (bytes == null) {
+            return null;
+        }
+        Object value = path.buffers().contains(name)
+                ? RowEdits.emittedIn(store, bytes)
+                : RowEdits.valueIn(store, bytes, row.timestamp(), row.headers());
+        return ValueAndTimestamp.make(value, row.timestamp());
     }
 
     /** The stores can give one key different bytes, so the first one names it. */
     @SuppressWarnings("unchecked") // all stores of the path have the keys of its table
-    private byte[] idOf(Object key) {
+    byte[] idOf(Object key) {
         var store = (TableStore<Object, Object>)
                 stores.store(path.stores().iterator().next());
         return store.row(key).id();
@@ -201,22 +213,22 @@ final class FormerResults {
         rows.clear();
     }
 
-    /** A former row of a store, as its changelog record. */
-    record Row(String store, StaleKey.Former kind, LogRecord record) {
+    /**
+     * A former row of a store, as its changelog record.
+     *
+     * @param isLater whether it lies behind the part's range
+     */
+    record Row(Part part, boolean isLater, StaleKey.Former kind, LogRecord record) {
         static Row of(Part part, StaleKey stale) {
             return new Row(
-                    part.store(),
+                    part,
+                    stale.formerHash().isEmpty(),
                     stale.former(),
                     new LogRecord(-1, stale.timestamp(), stale.key(), stale.value(), stale.headers()));
         }
-    }
 
-    /** What one store has in a combination. */
-    private sealed interface Assumption {
-        record Has(String store, @Nullable ValueAndTimestamp<Object> row) implements Assumption {}
-
-        record NoUpdate(String buffer) implements Assumption {}
-
-        record Present() implements Assumption {}
+        int generation() {
+            return part.correction().generation();
+        }
     }
 }

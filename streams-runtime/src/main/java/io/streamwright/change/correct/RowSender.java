@@ -39,6 +39,7 @@ final class RowSender implements AutoCloseable {
     private final String output;
     private final OutputPath path;
     private final FormerResults former;
+    private final SparedKeys spared;
     private final TaskContext task;
     private final NodeCalls nodes;
     private final Runnable failed;
@@ -50,10 +51,12 @@ final class RowSender implements AutoCloseable {
     private boolean hasFailed;
 
     /** Runs {@code failed} if it leaves a key uncorrected. */
-    RowSender(String output, OutputPath path, FormerResults former, TaskAccess task, Runnable failed) {
+    RowSender(
+            String output, OutputPath path, FormerResults former, SparedKeys spared, TaskAccess task, Runnable failed) {
         this.output = output;
         this.path = path;
         this.former = former;
+        this.spared = spared;
         this.task = task.context();
         this.nodes = task.nodes();
         this.failed = failed;
@@ -69,22 +72,38 @@ final class RowSender implements AutoCloseable {
             former.add(part, key, stale);
             // The operators delete a present result themselves, unless a buffer replaces it by a former one.
             if (!path.buffers().isEmpty() || !isKnownToExist(key)) {
-                former.remember(key, judge(key, former.rowsOf(key)));
+                former.remember(key, judgeAtOpening(key));
             }
         });
     }
 
+    /** The present rows may be newer than the restore or rebuild. */
+    private Verdict judgeAtOpening(Object key) {
+        if (spared.contains(output, former.idOf(key))) {
+            return Verdict.NEVER_SENT;
+        }
+        Verdict verdict = judge(key, former.rowsOf(key));
+        return verdict == Verdict.OWN && spared.isIncomplete() ? Verdict.DOUBTFUL : verdict;
+    }
+
     /**
-     * Follows an update of one of the stores. If that has ended the key's former result, a task that opens later could not tell that the
-     * output has it. So it is deleted now.
+     * Follows an update of one of the stores, after which a task that opens later could come to another verdict. A key that has lost its former
+     * result is deleted now, and one that has gained a result is noted as spared.
      */
     void review(Object key) {
-        Verdict before = former.remembered(key);
-        if (before == Verdict.NEVER_SENT) {
+        Verdict before = former.remembered(key).orElse(null);
+        if (before == null) {
             return;
         }
         List<FormerResults.Row> known = former.rowsOf(key);
-        if (judge(key, known) == Verdict.NEVER_SENT && !isKnownToExist(key) && !leavesOutExpired(key)) {
+        boolean hasFormerResult = judge(key, known) != Verdict.NEVER_SENT;
+        if (before == Verdict.NEVER_SENT) {
+            if (hasFormerResult && !isKnownToExist(key)) {
+                spared.add(output, former.idOf(key));
+            } else {
+                spared.remove(output, former.idOf(key));
+            }
+        } else if (!hasFormerResult && !isKnownToExist(key) && !leavesOutExpired(key)) {
             long formerMs = known.stream()
                     .mapToLong(row -> row.record().timestamp())
                     .max()
@@ -178,7 +197,7 @@ final class RowSender implements AutoCloseable {
             return Verdict.OWN;
         }
         if (path.combinesStores()) {
-            return former.remembered(key);
+            return former.remembered(key).orElse(Verdict.NEVER_SENT);
         }
         return judge(key, part.hasFormerRows() ? List.of(FormerResults.Row.of(part, stale)) : List.of());
     }

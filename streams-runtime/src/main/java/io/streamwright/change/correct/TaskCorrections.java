@@ -46,6 +46,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper, TransactionalSt
     private final LongPredicate hasCaughtUp;
     private final KeyCursor keys;
     private final Load load;
+    private final SparedKeys spared = new SparedKeys();
 
     // By output.
     private final Map<String, OutputPath> paths = new HashMap<>();
@@ -110,6 +111,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper, TransactionalSt
                         output,
                         Objects.requireNonNull(paths.get(output)),
                         Objects.requireNonNull(former.get(output)),
+                        spared,
                         task,
                         () -> failed.add(output)));
     }
@@ -129,6 +131,7 @@ final class TaskCorrections implements WorkSource, OffsetKeeper, TransactionalSt
     public void restore(OffsetValues committed) {
         hasBegun = committed.get(ID) == id && committed.get(OFFSET) != OffsetValues.NONE;
         keys.moveTo(partsSent(id, committed), hasBegun ? committed.get(OFFSET) : 0);
+        spared.restore(committed);
         failed.clear();
         failed.addAll(failedOutputs(id, Lists.transform(parts, Part::output), committed));
     }
@@ -139,6 +142,9 @@ final class TaskCorrections implements WorkSource, OffsetKeeper, TransactionalSt
         if (hasBegun || !uncorrected.isEmpty()) {
             saved.put(ID, id);
             uncorrected.forEach(output -> saved.put(FAILED + output, 1));
+        }
+        if (!keys.isAtEnd()) { // under no id, since they also hold for corrections that a later change carries over
+            spared.save(saved);
         }
         if (hasBegun) {
             saved.put(PARTS, keys.index());

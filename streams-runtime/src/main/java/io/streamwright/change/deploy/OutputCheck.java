@@ -384,7 +384,9 @@ final class OutputCheck {
         partitionsOf(store)
                 .forEach(partition ->
                         ranges.put(partition.partition(), new Correction.Range(0, ends.getOrDefault(partition, 0L))));
-        corrections.add(new Correction(kind, name, KeyLayout.of(store), Set.of(output), store.topic(), ranges));
+        int generation = Correction.generationAfter(before.corrections().all());
+        corrections.add(
+                new Correction(kind, name, KeyLayout.of(store), Set.of(output), store.topic(), ranges, generation));
     }
 
     private List<TopicPartition> partitionsOf(StateDescription store) {

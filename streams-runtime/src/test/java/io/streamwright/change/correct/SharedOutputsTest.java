@@ -14,8 +14,11 @@ import io.streamwright.savepoint.SavepointException;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.Warnings;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -150,6 +153,34 @@ final class SharedOutputsTest extends OutputsFixture {
         correct(joined.apply(5));
 
         assertExactly("{c=99}");
+    }
+
+    /** Beyond 16 such keys, the task no longer knows which they are. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 60})
+    void otherSideGetsARowAndTheApplicationCrashes_keyWithoutAFormerResultStays(int keys) {
+        Function<Integer, View> joined = limit ->
+                (orders, others) -> to(below(limit, orders, "left" + limit).join(others, Long::sum));
+        IntFunction<String[]> rows = value -> IntStream.range(0, keys)
+                .mapToObj(key -> "c" + key + "=" + value)
+                .toArray(String[]::new);
+        write("orders", "a=1", "d=1");
+        write("others", "a=1", "d=1");
+        run(joined.apply(10), rows.apply(7));
+        write("out", rows.apply(99));
+        write("others", rows.apply(1));
+        write("others", "a=2", "d=2");
+        interrupt(joined.apply(5), () -> Collections.frequency(table().values(), 3L) == 2);
+        assertThat(isCorrected()).isFalse();
+
+        correct(joined.apply(5));
+
+        assertThat(Collections.frequency(table().values(), 99L)).isEqualTo(keys);
+        if (keys == 1) {
+            assertExactly("{a=3, c0=99, d=3}");
+        } else {
+            assertAsksForMend();
+        }
     }
 
     @Test

@@ -1,0 +1,74 @@
+package io.streamwright.change.correct;
+
+import com.google.common.hash.Hashing;
+import io.streamwright.task.input.OffsetValues;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * The keys that had no former result, although their former rows would give them one with a row that another store has got since. They commit with
+ * the offsets, so that a task that opens later does not take them for its own.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class SparedKeys {
+    /** Each takes 22 characters of the offsets' metadata. */
+    private static final int MAX_KEYS = 16;
+
+    private static final String KEY = "corrections/spared/";
+    private static final String INCOMPLETE = "corrections/spared";
+
+    private final Set<Long> hashes = new LinkedHashSet<>();
+    private boolean isIncomplete;
+
+    void add(String output, byte[] key) {
+        if (hashes.size() < MAX_KEYS) {
+            hashes.add(hashOf(output, key));
+        } else {
+            isIncomplete |= !contains(output, key);
+        }
+    }
+
+    void remove(String output, byte[] key) {
+        hashes.remove(hashOf(output, key));
+    }
+
+    boolean contains(String output, byte[] key) {
+        return hashes.contains(hashOf(output, key));
+    }
+
+    /** Returns whether there were more such keys than it can hold. */
+    boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    private static long hashOf(String output, byte[] key) {
+        return Hashing.farmHashFingerprint64()
+                        .newHasher()
+                        .putString(output, StandardCharsets.UTF_8)
+                        .putByte((byte) 0)
+                        .putBytes(key)
+                        .hash()
+                        .asLong()
+                & Long.MAX_VALUE;
+    }
+
+    void save(OffsetValues saved) {
+        int index = 0;
+        for (long hash : hashes) {
+            saved.put(KEY + index++, hash);
+        }
+        if (isIncomplete) {
+            saved.put(INCOMPLETE, 1);
+        }
+    }
+
+    void restore(OffsetValues committed) {
+        hashes.clear();
+        for (int index = 0; committed.get(KEY + index) != OffsetValues.NONE; index++) {
+            hashes.add(committed.get(KEY + index));
+        }
+        isIncomplete = committed.get(INCOMPLETE) != OffsetValues.NONE;
+    }
+}
