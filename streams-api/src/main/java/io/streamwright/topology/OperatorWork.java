@@ -143,7 +143,10 @@ public interface OperatorWork {
         /** Returns monotonic time. */
         long nanoTime();
 
-        /** Returns the input record that the task is processing; null if the current record has none of its own. */
+        /**
+         * Returns the record at which a replay of the current work starts: the input record, or one that has waited in a store. Null if there is
+         * neither.
+         */
         @Nullable
         RawInput input();
 

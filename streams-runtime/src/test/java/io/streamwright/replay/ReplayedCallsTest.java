@@ -10,11 +10,18 @@ import io.streamwright.kstream.Async;
 import io.streamwright.kstream.AsyncCall;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
+import io.streamwright.state.Stores;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +79,47 @@ final class ReplayedCallsTest {
         call("charge", "a", call("reserve", "none", stamped));
 
         assertKeysAreKept(scope, "reserve a", "charge a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"step", "record"})
+    void callBehindADelay_isReplayedWithItsKey(String scope) {
+        call("charge", "a", input.delay(Delayed.inWallClockTime(Duration.ofMillis(1))));
+
+        assertKeysAreKept(scope, "charge a");
+    }
+
+    @Test
+    void twoCallsBehindADelayAndFlatMap_allKeepTheirKeys() {
+        KStream<String, String> delayed = input.delay(Delayed.inWallClockTime(Duration.ofMillis(1)));
+        call("charge", "b", call("reserve", "none", delayed.flatMapValues(_ -> List.of("a", "b"))));
+
+        assertKeysAreKept("record", "reserve a", "reserve b", "charge a", "charge b");
+    }
+
+    @Test
+    void callBehindTheGracePeriodOfAJoin_isReplayedWithItsKey() {
+        harness.createTopic("prices", 1);
+        KTable<String, String> prices = builder.table(
+                "prices",
+                Consumed.with(Serdes.String(), Serdes.String()),
+                Materialized.as(Stores.persistentVersionedKeyValueStore("prices", Duration.ofDays(1))));
+        Joined<String, String, String> joined = Joined.with(Serdes.String(), Serdes.String(), Serdes.String());
+        Set<String> topics = ConcurrentHashMap.newKeySet();
+        call("charge", "none", input.leftJoin(prices, (order, _) -> order, joined.withGracePeriod(Duration.ZERO)))
+                .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
+                    @Override
+                    public void process(FixedKeyRecord<String, String> record) {
+                        topics.add(context()
+                                .recordMetadata()
+                                .map(RecordMetadata::topic)
+                                .orElse("none"));
+                        failTwice();
+                    }
+                });
+
+        assertKeysAreKept("record", "charge a");
+        assertThat(topics).containsExactly("in");
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.streamwright.task.fault.DeadLetterFacts;
 import io.streamwright.task.fault.DeadLetterFacts.Emission;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.SkipImpact;
-import io.streamwright.topology.Derivation;
 import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
@@ -110,12 +109,11 @@ final class TaskSkips implements SkipImpact {
 
     /** Returns the derivation at which a replay starts; empty if no call needs it. */
     private String derivationOf(FaultContext at) {
-        if (!task.context().work().makesCalls()
-                || (at.isDerived() && at.headers().lastHeader(HeldRecord.MARK) == null)) {
-            return "";
-        }
-        Derivation failed = task.context().derivations().current();
-        return (at.isDerived() ? failed : failed.withPath(0)).toText();
+        Optional<Long> start = at.isDerived() ? HeldRecord.pathIn(at.headers().toArray()) : Optional.of(0L);
+        return start.filter(_ -> task.context().work().makesCalls())
+                .map(path ->
+                        task.context().derivations().current().withPath(path).toText())
+                .orElse("");
     }
 
     /** A record that fails in its replay has the header already. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -29,7 +30,30 @@ public record HeldRecord(String store, String id, @Nullable TopicPartition sourc
 
     /** Returns a copy of the record's headers with the mark. */
     public Header[] mark(Header[] headers) {
-        return new RecordHeaders(headers).add(MARK, toText().getBytes(UTF_8)).toArray();
+        return mark(
+                headers, Hashing.farmHashFingerprint64().hashString(id, UTF_8).asLong());
+    }
+
+    /** As {@link #mark(Header[])}, with the path at which the record's derivation starts. A replay keeps that, but not the id. */
+    public Header[] mark(Header[] headers, long path) {
+        return new RecordHeaders(headers)
+                .add(MARK, (path + " " + toText()).getBytes(UTF_8))
+                .toArray();
+    }
+
+    /** Returns the record that some headers are marked with. */
+    public static Optional<HeldRecord> markedIn(Header[] headers) {
+        return fieldsOfMark(headers).map(fields -> parse(fields.getLast()));
+    }
+
+    /** Returns the path that some headers are marked with. */
+    public static Optional<Long> pathIn(Header[] headers) {
+        return fieldsOfMark(headers).map(fields -> Long.valueOf(fields.getFirst()));
+    }
+
+    private static Optional<List<String>> fieldsOfMark(Header[] headers) {
+        return Optional.ofNullable(new RecordHeaders(headers).lastHeader(MARK))
+                .map(mark -> Splitter.on(' ').limit(2).splitToList(new String(mark.value(), UTF_8)));
     }
 
     public String toText() {

@@ -168,9 +168,10 @@ public final class DeadLetterOutput {
     }
 
     private void addHolder(Headers headers, ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
-        Header mark = deadLetter.headers().lastHeader(HeldRecord.MARK);
-        if (mark != null && at.isDerived()) {
-            HeldRecord held = HeldRecord.parse(new String(mark.value(), UTF_8));
+        HeldRecord held = at.isDerived()
+                ? HeldRecord.markedIn(deadLetter.headers().toArray()).orElse(null)
+                : null;
+        if (held != null) {
             TopicPartition source = held.source() != null
                     ? held.source()
                     : topicIds.keySet().iterator().next();

@@ -3,6 +3,7 @@ package io.streamwright.task.graph;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.loop.Nonces;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
@@ -59,9 +60,10 @@ public final class Derivations {
     private Derivation newDerivation() {
         Supplier<HeldResult> held = cursor.held();
         if (held != null) {
+            HeldResult result = held.get();
+            long ofId = Hashing.farmHashFingerprint64().hashBytes(result.id()).asLong();
             return new Derivation(
-                    Nonces.next(),
-                    Hashing.farmHashFingerprint64().hashBytes(held.get().id()).asLong());
+                    Nonces.next(), HeldRecord.pathIn(result.headers()).orElse(ofId));
         }
         return replayed != null && cursor.raw() != null ? replayed : startingAt(cursor.partition());
     }

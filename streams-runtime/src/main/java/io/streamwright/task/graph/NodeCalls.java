@@ -13,7 +13,6 @@ import io.streamwright.task.fault.SkipImpact;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
-import io.streamwright.topology.SourceRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,16 +130,14 @@ public final class NodeCalls {
 
     /** Lets a replayed record leave its store again, as a unit of work. It fails if no operator has that store any more. */
     public void resume(HeldRecord held, LogRecord raw, Derivation derivation) {
-        Optional<RecordMetadata> origin = Optional.ofNullable(held.source())
-                .filter(_ -> held.offset() >= 0)
-                .map(source -> new SourceRecord(source, held.offset()));
+        Optional<RecordMetadata> origin = OperatorSteps.originOf(held);
         Function<Header[], HeldResult> withHeaders =
                 headers -> new HeldResult(new byte[0], raw.key(), raw.value(), raw.timestamp(), headers, origin);
         Optional<String> holder = holderOf(held.store());
         runUnit(
                 holder.orElse(nodes.keySet().iterator().next()),
                 held,
-                withHeaders.apply(held.mark(raw.headers())),
+                withHeaders.apply(held.mark(raw.headers(), derivation.path())),
                 derivation,
                 () -> holder.flatMap(
                                 name -> ((ProcessorStep) node(name)).context().releaseOf(held.store()))

@@ -363,7 +363,7 @@ public final class NodeContext extends TaskWideContext
     @Override
     public Optional<RecordMetadata> recordMetadata() {
         if (node.time().isBuiltIn()) {
-            RawInput input = keepsInputs ? host.input() : null;
+            RawInput input = keepsInputs ? host.ownInput() : null;
             return input == null
                     ? task.cursor().recordMetadata()
                     : Optional.of(new SerializedOrigin(Objects.requireNonNull(input.partition()), input));

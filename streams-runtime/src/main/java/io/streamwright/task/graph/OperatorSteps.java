@@ -1,12 +1,15 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.loop.Nonces;
+import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.SourceRecord;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.Optional;
@@ -68,31 +71,41 @@ public final class OperatorSteps {
             task.work().countResult();
             task.cursor().enterRecord(input.partition(), TaskContext.asRecord(input), step.timestamp());
             if (input.isDerived()) {
-                task.cursor()
-                        .held(() -> new HeldResult(
-                                new byte[0],
-                                input.key(),
-                                input.value(),
-                                step.timestamp(),
-                                input.headers(),
-                                Optional.empty()));
+                enterDerived(input, step.timestamp());
             }
         }
-        Derivation continued = step.derivation();
-        task.cursor()
-                .unit(new Derivations.Unit(
-                        continued != null
-                                ? continued
-                                : new Derivation(Nonces.next(), step.id().hashCode())));
+        Supplier<HeldResult> held = step.held();
+        HeldResult row = held == null ? null : held.get();
+        Derivation derivation = step.derivation();
+        if (derivation == null) {
+            long ofId = step.id().hashCode();
+            derivation = new Derivation(
+                    Nonces.next(),
+                    row == null ? ofId : HeldRecord.pathIn(row.headers()).orElse(ofId));
+        }
+        task.cursor().unit(new Derivations.Unit(derivation));
         // After a rewind, the name of an uncommitted timer may go to another one.
-        Supplier<HeldResult> timer = step.held();
-        Object id =
-                List.of(node.name(), step.id(), timer == null ? 0L : timer.get().valueHash());
+        Object id = List.of(node.name(), step.id(), row == null ? 0L : row.valueHash());
         task.setbacks().search().takeStep(id, input != null);
         Exception failure = step.failure();
         Runnable action = failure == null
                 ? step.action()
                 : () -> faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
         units.runAt(node, () -> id, step.record(), true, action);
+    }
+
+    private void enterDerived(RawInput input, long stepMs) {
+        long timestamp = input.timestamp() == RawInput.DERIVED ? stepMs : input.timestamp();
+        Cursor cursor = task.cursor();
+        cursor.held(() ->
+                new HeldResult(new byte[0], input.key(), input.value(), timestamp, input.headers(), Optional.empty()));
+        HeldRecord.markedIn(input.headers()).ifPresent(held -> cursor.elsewhere(new Cursor.Elsewhere(originOf(held))));
+    }
+
+    /** Returns the position of a record that has waited in a store, if the store has kept it. */
+    static Optional<RecordMetadata> originOf(HeldRecord held) {
+        return Optional.ofNullable(held.source())
+                .filter(_ -> held.offset() >= 0)
+                .map(source -> new SourceRecord(source, held.offset()));
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.sink.MirrorSink;
@@ -15,6 +16,7 @@ import io.streamwright.task.sink.SinkDelivery;
 import io.streamwright.task.sink.SinkRecords;
 import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.Derivation;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.InputId;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
@@ -178,6 +180,19 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public @Nullable RawInput input() {
+        Supplier<HeldResult> held = task.cursor().held();
+        if (held == null) {
+            return ownInput();
+        }
+        HeldResult result = held.get();
+        return HeldRecord.markedIn(result.headers()).isPresent()
+                ? new RawInput(null, -1, result.timestamp(), result.key(), result.value(), result.headers())
+                : null;
+    }
+
+    /** Returns the input record that the task is processing; null if the current record is a derived result. */
+    @Nullable
+    RawInput ownInput() {
         Cursor cursor = task.cursor();
         LogRecord raw = cursor.ownInput();
         return raw == null
