@@ -3,6 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Maps;
 import io.streamwright.change.command.ApplicationLog;
 import io.streamwright.change.command.Repair;
+import io.streamwright.change.correct.SparedKeys;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.Entry;
@@ -156,18 +157,32 @@ record Restore(
                     isOfSink ? FormerTopic::headersOfCopy : LogRecord::headers,
                     writer);
             if (isKept) {
-                offsets.put(partition, saved.committed());
+                offsets.put(partition, withSparedKeys(saved.committed(), partition));
             } else if (topic.role() != Role.CHANGELOG) {
                 String metadata = isOfSink
                         ? metadataOfSink(
                                 FormerTopic.afterRestore(topic.id(), saved.committed(), saved.endOffset(), copiedBelow))
                         : adapted(saved.committed().metadata(), new TopicPartition(topic.name(), number));
-                offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
+                var restored = new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata);
+                offsets.put(partition, withSparedKeys(restored, partition));
             }
         }
         if (topic.role() != Role.INPUT && !isKept) {
             progress.accept("wrote " + topic.describeRecords() + " to " + plan.newName(topic.name()));
         }
+    }
+
+    private OffsetAndMetadata withSparedKeys(OffsetAndMetadata restored, TopicPartition input) {
+        OffsetAndMetadata present = plan.inventory.offsets().get(input);
+        CommittedTime saved = CommittedTime.decode(restored.metadata());
+        // An offset without values shares them with all others.
+        OffsetValues values = saved.saved().equals(CommittedTime.NONE.saved()) ? new OffsetValues() : saved.saved();
+        boolean hasChanged = SparedKeys.carryOver(
+                CommittedTime.decode(present == null ? "" : present.metadata()).saved(), values);
+        return hasChanged
+                ? new OffsetAndMetadata(
+                        restored.offset(), new CommittedTime(saved.partitionTime(), saved.closings(), values).encode())
+                : restored;
     }
 
     /** Returns the offset behind the last record. */

@@ -73,6 +73,8 @@ final class RowSender implements AutoCloseable {
             // The operators delete a present result themselves, unless a buffer replaces it by a former one.
             if (!path.buffers().isEmpty() || !isKnownToExist(key)) {
                 former.remember(key, judgeAtOpening(key));
+            } else { // a later restore may have given it that result
+                spared.remove(output, former.idOf(key));
             }
         });
     }

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <p>Confined to the task's thread.
  */
-final class SparedKeys {
+public final class SparedKeys {
     /** Each takes 22 characters of the offsets' metadata. */
     private static final int MAX_KEYS = 16;
 
@@ -21,6 +21,21 @@ final class SparedKeys {
 
     private final Set<Long> hashes = new LinkedHashSet<>();
     private boolean isIncomplete;
+
+    /**
+     * Gives the offsets of a savepoint the spared keys of the present ones, in place of their own. A restore keeps the corrections that are owed
+     * now, and the keys that were spared at the savepoint may have got results since. Returns whether either had any.
+     */
+    public static boolean carryOver(OffsetValues present, OffsetValues restored) {
+        boolean hadAny = restored.remove(INCOMPLETE) != null;
+        for (int index = 0; index < MAX_KEYS; index++) {
+            hadAny |= restored.remove(KEY + index) != null;
+        }
+        var keys = new SparedKeys();
+        keys.restore(present);
+        keys.save(restored);
+        return hadAny || keys.isIncomplete || !keys.hashes.isEmpty();
+    }
 
     void add(String output, byte[] key) {
         if (hashes.size() < MAX_KEYS) {

@@ -184,6 +184,47 @@ final class SharedOutputsTest extends OutputsFixture {
     }
 
     @Test
+    void sparedKeyIsInASavepointAndGetsAResultLater_restoreDeletesThatRow() {
+        Function<Integer, View> joined = limit ->
+                (orders, others) -> to(below(limit, orders, "left" + limit).join(others, Long::sum));
+        write("others", "a=1", "d=1");
+        run(joined.apply(10), "a=1", "d=1", "c0=7");
+        write("others", "c0=1", "a=2", "d=2");
+        interrupt(joined.apply(5), () -> Collections.frequency(table().values(), 3L) == 2);
+        assertThat(isCorrected()).isFalse();
+        Savepoint backup = save();
+        run(joined.apply(5), "c0=1");
+        assertThat(table()).containsEntry("c0", 2L);
+        write("orders", "c0=");
+
+        restore(backup);
+        correct(joined.apply(5));
+
+        assertExactly("{a=3, d=3}");
+    }
+
+    @Test
+    void sparedKeyMeetsASecondRestore_rowOfAnotherProducerStays() {
+        View joined = (orders, others) -> to(orders.join(others, Long::sum));
+        write("others", "a=1", "d=1");
+        run(joined, "a=1", "d=1");
+        Savepoint backup = save();
+        run(joined, "c0=7");
+        write("out", "c0=99");
+        write("orders", "c0=");
+        restore(backup);
+        write("others", "c0=1", "a=2", "d=2");
+        interrupt(joined, () -> Collections.frequency(table().values(), 3L) == 2);
+        assertThat(isCorrected()).isFalse();
+        assertThat(table()).containsEntry("c0", 99L);
+
+        restore(backup);
+        correct(joined);
+
+        assertExactly("{a=3, c0=99, d=3}");
+    }
+
+    @Test
     void rejectedUpdateWaitsInABuffer_rowThatWasEmittedBeforeItIsDeleted() {
         View view = (orders, _) -> to(positive(suppressed(orders, 1_000)));
         run(view, "a=0");
