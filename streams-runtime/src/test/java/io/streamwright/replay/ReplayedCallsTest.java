@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +121,35 @@ final class ReplayedCallsTest {
 
         assertKeysAreKept("record", "charge a");
         assertThat(topics).containsExactly("in");
+    }
+
+    @Test
+    void delayedRecordHasNoValueAndIsAheadOfStreamTime_isReplayedWithItsHeadersAndTimestamp() {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        KStream<String, String> delayed = input.processValues(() ->
+                        new ContextualFixedKeyProcessor<String, String, String>() {
+                            @Override
+                            public void process(FixedKeyRecord<String, String> record) {
+                                var headers = new RecordHeaders().add("reason", new byte[0]);
+                                context()
+                                        .forward(record.<String>withValue(null)
+                                                .withHeaders(headers)
+                                                .withTimestamp(5_000));
+                            }
+                        })
+                .delay(Delayed.<String, String>inWallClockTime(Duration.ofMillis(1))
+                        .withSerdes(Serdes.String(), Serdes.String()))
+                .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
+                    @Override
+                    public void process(FixedKeyRecord<String, String> record) {
+                        record.headers().forEach(header -> seen.add(header.key() + " at " + record.timestamp()));
+                        context().forward(record.withValue("a"));
+                    }
+                });
+        call("charge", "a", delayed);
+
+        assertKeysAreKept("record", "charge a");
+        assertThat(seen).hasSize(3).containsOnly("reason at 5000");
     }
 
     @Test

@@ -45,9 +45,9 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
                 store,
                 delay.keySerde(),
                 new OperatorRows.Holding(OperatorRows.Kind.DELAYED, delay.valueSerde(), (_, payload) -> {
-                    ByteBuffer in = ByteBuffer.wrap(payload).position(Long.BYTES);
-                    return Optional.ofNullable(FieldBytes.readBytes(in))
-                            .map(value -> new OperatorRows.Held(value, FieldBytes.readHeaders(in)));
+                    ByteBuffer in = ByteBuffer.wrap(payload);
+                    return Optional.of(
+                            new OperatorRows.Held(in.getLong(), FieldBytes.readBytes(in), FieldBytes.readHeaders(in)));
                 }));
     }
 

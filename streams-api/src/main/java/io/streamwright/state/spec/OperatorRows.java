@@ -23,7 +23,7 @@ public interface OperatorRows {
      * configured default.
      *
      * @param rightValues those of the right stream of a join
-     * @param finder returns the value for a dead letter, given a timer's key and payload; empty if it has none
+     * @param finder returns the record for a dead letter, given a timer's key and payload; empty if it has none
      */
     record Holding(
             Kind kind,
@@ -53,9 +53,9 @@ public interface OperatorRows {
         }
     }
 
-    /** A serialized value, with the headers that its deserializer gets. */
+    /** The timestamp and serialized value of a record, with the headers that its deserializer gets. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Held(byte[] value, Header[] headers) {}
+    record Held(long timestamp, byte @Nullable [] value, Header[] headers) {}
 
     /** The formats. Each is also a serde of raw bytes that declares it. */
     enum Kind implements Serde<byte[]>, OperatorRows {

@@ -209,14 +209,17 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         return new Step(key, timestamp, null, null, callback, null, null, () -> held(key, payload, timestamp));
     }
 
-    private HeldResult held(Bytes row, byte[] stored, long timestamp) {
+    private HeldResult held(Bytes row, byte[] stored, long firedMs) {
         byte[] id = DueIndex.id(row);
         int keyLength = ByteBuffer.wrap(id).getInt();
         byte[] payload = stored[0] == 0 ? null : Arrays.copyOfRange(stored, 1, stored.length);
         Header[] headers = {};
+        long timestamp = firedMs;
         if (payload != null && payloads instanceof OperatorRows.Holding delayed) {
             Optional<OperatorRows.Held> record = delayed.finder().apply(row.get(), payload);
-            payload = record.map(OperatorRows.Held::value).orElse(null);
+            timestamp =
+                    Math.max(firedMs, record.map(OperatorRows.Held::timestamp).orElse(firedMs));
+            payload = record.isPresent() ? record.get().value() : null;
             headers = HeldRecord.at(store.name(), row.get(), null, -1)
                     .mark(record.map(OperatorRows.Held::headers).orElse(headers));
         }
