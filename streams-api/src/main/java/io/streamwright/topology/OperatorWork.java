@@ -56,6 +56,11 @@ public interface OperatorWork {
         return false;
     }
 
+    /** Reads what a {@linkplain Step#pending step} of this operator has saved; empty if it saves nothing. */
+    default Optional<Resumed> resume(byte[] pending) {
+        return Optional.empty();
+    }
+
     /** Returns the number of records that wait for a call. Other threads may call this, and see an older number. */
     default int pendingCalls() {
         return 0;
@@ -72,6 +77,14 @@ public interface OperatorWork {
 
     /** Called when the processor closes. */
     default void close() {}
+
+    /**
+     * A record as an operator has received it.
+     *
+     * @param path that of the unit of work that made it
+     * @param ordinal how many records the operator had received from that unit
+     */
+    record Resumed(Record<?, ?> record, long path, int ordinal) {}
 
     /** State that passes to the next processor when the task rewinds for a skipped record. */
     interface Lasting {
@@ -102,6 +115,7 @@ public interface OperatorWork {
      * @param failure if not null, goes to the processing exception handler whatever its category, in place of the action
      * @param derivation null if the step continues no earlier work
      * @param held what exception handlers and dead letters see if there is no input; may be null
+     * @param pending saves the record of a call, so that a replay can {@link #resume} it; null for other work
      */
     record Step(
             Object id,
@@ -111,7 +125,8 @@ public interface OperatorWork {
             Runnable action,
             @Nullable Exception failure,
             @Nullable Derivation derivation,
-            @Nullable Supplier<HeldResult> held) {
+            @Nullable Supplier<HeldResult> held,
+            @Nullable Supplier<byte[]> pending) {
         public Step(
                 Object id,
                 long timestamp,
@@ -119,7 +134,7 @@ public interface OperatorWork {
                 @Nullable Record<?, ?> record,
                 Runnable action,
                 @Nullable Exception failure) {
-            this(id, timestamp, input, record, action, failure, null, null);
+            this(id, timestamp, input, record, action, failure, null, null, null);
         }
     }
 

@@ -194,9 +194,11 @@ public final class DeadLetter {
                 .map(HeldRecord::parse);
     }
 
-    /** Tells this failure from those of the same input in a replay, or behind a store in which it has waited. */
+    /** Tells this failure from those of the same input in a replay, behind a store in which it has waited, or in another call. */
     String occasion() {
-        return headers.text(DeadLetterHeaders.REPLAY) + headers.text(DeadLetterHeaders.HELD);
+        return headers.text(DeadLetterHeaders.REPLAY)
+                + headers.text(DeadLetterHeaders.HELD)
+                + headers.text(DeadLetterHeaders.CALL);
     }
 
     /**

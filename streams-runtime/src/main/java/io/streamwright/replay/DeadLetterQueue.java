@@ -362,10 +362,9 @@ public final class DeadLetterQueue {
                         count + " left out, because the application no longer reads topic " + source
                                 + ". If their results are needed, deploy its operator under the former name, and replay again"));
         if (withEffects.size() > 0) {
-            warnings.accept(
-                    withEffects.size()
-                            + " of the records may have left effects, such as store writes or output, which a replay repeats."
-                            + " That holds for a late record, for an asynchronous call and the steps before it, and if only a step was skipped");
+            warnings.accept(withEffects.size()
+                    + " of the records may have left effects, such as store writes or output, which a replay repeats."
+                    + " That holds for a late record, for an asynchronous call itself, and if only a step was skipped");
         }
         ofStores.forEach(warnings);
         newer.warnings().forEach(warnings);

@@ -276,7 +276,8 @@ final class DeadLetterScan {
                 deadLetter.lastEdit()));
         String derivation = deadLetter.headers().text(DeadLetterHeaders.DERIVATION);
         if (!derivation.isEmpty()) { // the task of a sink makes no calls
-            return replay.continuing(Derivation.parse(derivation));
+            return replay.continuing(
+                    Derivation.parse(derivation), deadLetter.headers().text(DeadLetterHeaders.CALL));
         }
         boolean isRowOfSink = TaskSink.isSinkTopic(source)
                 && !deadLetter.headers().text(DeadLetterHeaders.ROW).isEmpty();

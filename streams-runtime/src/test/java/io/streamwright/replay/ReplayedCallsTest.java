@@ -21,6 +21,7 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -29,11 +30,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,10 +70,87 @@ final class ReplayedCallsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"step", "record"})
-    void callBehindRepartitionAndFlatMap_allCallsKeepTheirKeys(String scope) {
+    void callBehindRepartitionAndFlatMap_onlyTheFailedCallIsMadeAgain(String scope) {
         call("charge", "b", repartitioned().flatMapValues(value -> List.of("a", "b", "c")));
 
-        assertKeysAreKept(scope, "charge a", "charge b", "charge c");
+        assertKeysAreKept(scope, "charge b");
+        assertMadeOnce("charge a", "charge c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void siblingHasLedToACallBehindAStoreOrTopic_thatIsNotMadeAgain(boolean isDelayed) {
+        KStream<String, String> reserved = call("reserve", "b", input.flatMapValues(_ -> List.of("a", "b")));
+        call(
+                "charge",
+                "none",
+                isDelayed
+                        ? reserved.delay(Delayed.<String, String>inWallClockTime(Duration.ofMillis(1))
+                                .withSerdes(Serdes.String(), Serdes.String()))
+                        : reserved.repartition(Repartitioned.with(Serdes.String(), Serdes.String())));
+
+        replayTwice("record", () -> keysByCall.containsKey("charge b"));
+
+        assertThat(keysByCall.get("reserve b"))
+                .hasSize(3)
+                .containsOnly(keysByCall.get("reserve b").getFirst());
+        assertMadeOnce("reserve a", "charge a", "charge b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordWasCountedBeforeItsCallFailed_isCountedOnce(boolean isOnTheWay) {
+        List<Long> counts = new CopyOnWriteArrayList<>();
+        KStream<String, Long> counted = input.groupByKey()
+                .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("counts")
+                        .withCachingDisabled())
+                .toStream()
+                .peek((_, count) -> counts.add(count));
+        call("charge", "a", isOnTheWay ? counted.mapValues(_ -> "a") : input);
+
+        assertKeysAreKept("record", "charge a");
+        assertThat(counts).containsOnly(1L);
+    }
+
+    @Test
+    void twoCallsOfOneInputFail_eachIsReplayed() {
+        call("charge", "", input.flatMapValues(_ -> List.of("a", "b", "c")));
+        Properties settings = settings("record");
+        harness.write("in", "ann", "a");
+
+        try (StreamsApp app = harness.app(builder.build(settings), settings)) {
+            app.start();
+            await().atMost(AppHarness.LONG)
+                    .until(() -> harness.readBytes("dead").size() == 2 && keysByCall.size() == 3);
+            assertThat(DeadLetterQueue.of(settings).replay(_ -> true)).isEqualTo(2);
+            await().atMost(AppHarness.LONG).until(() -> hasCalls(2, "charge a", "charge b"));
+        }
+
+        assertMadeOnce("charge c");
+    }
+
+    @Test
+    void callWasRenamedSinceItFailed_replayStartsAtTheInput() {
+        call("charge", "b", input.flatMapValues(_ -> List.of("a", "b")));
+        Properties settings = settings("record");
+        harness.write("in", "ann", "a");
+        try (StreamsApp app = harness.app(builder.build(settings), settings)) {
+            app.start();
+            await().atMost(AppHarness.LONG)
+                    .until(() -> harness.readBytes("dead").size() == 1);
+        }
+        var renamed = new StreamsBuilder();
+        call(
+                "bill",
+                "none",
+                renamed.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                        .flatMapValues(_ -> List.of("b")));
+
+        assertThat(DeadLetterQueue.of(settings).replay(_ -> true)).isEqualTo(1);
+        try (StreamsApp app = harness.app(renamed.build(settings), settings)) {
+            app.start();
+            await().atMost(AppHarness.LONG).until(() -> hasCalls(1, "bill b"));
+        }
     }
 
     @ParameterizedTest
@@ -91,11 +172,12 @@ final class ReplayedCallsTest {
     }
 
     @Test
-    void twoCallsBehindADelayAndFlatMap_allKeepTheirKeys() {
+    void twoCallsBehindADelayAndFlatMap_onlyTheFailedOneIsMadeAgain() {
         KStream<String, String> delayed = input.delay(Delayed.inWallClockTime(Duration.ofMillis(1)));
         call("charge", "b", call("reserve", "none", delayed.flatMapValues(_ -> List.of("a", "b"))));
 
-        assertKeysAreKept("record", "reserve a", "reserve b", "charge a", "charge b");
+        assertKeysAreKept("record", "charge b");
+        assertMadeOnce("reserve a", "reserve b", "charge a");
     }
 
     @Test
@@ -143,12 +225,14 @@ final class ReplayedCallsTest {
                     @Override
                     public void process(FixedKeyRecord<String, String> record) {
                         record.headers().forEach(header -> seen.add(header.key() + " at " + record.timestamp()));
+                        failTwice();
                         context().forward(record.withValue("a"));
                     }
                 });
-        call("charge", "a", delayed);
+        call("charge", "none", delayed);
 
-        assertKeysAreKept("record", "charge a");
+        replayTwice("record", () -> hasCalls(1, "charge a"));
+
         assertThat(seen).hasSize(3).containsOnly("reason at 5000");
     }
 
@@ -194,8 +278,8 @@ final class ReplayedCallsTest {
         }
     }
 
-    private void assertKeysAreKept(String scope, String... calls) {
-        Properties settings = harness.settings(
+    private Properties settings(String scope) {
+        return harness.settings(
                 "errors.skip.scope",
                 scope,
                 "errors.dead.letter.queue.topic.name",
@@ -204,6 +288,10 @@ final class ReplayedCallsTest {
                 LogAndContinueExceptionHandler.class.getName(),
                 "processing.exception.handler",
                 LogAndContinueProcessingExceptionHandler.class.getName());
+    }
+
+    private void replayTwice(String scope, Callable<Boolean> isDone) {
+        Properties settings = settings(scope);
         harness.write("in", "ann", "a");
         try (StreamsApp app = harness.app(builder.build(settings), settings)) {
             app.start();
@@ -212,14 +300,28 @@ final class ReplayedCallsTest {
                         .until(() -> harness.readBytes("dead").size() == deadLetters);
                 assertThat(DeadLetterQueue.of(settings).replay(_ -> true)).isEqualTo(1);
             }
-            await().atMost(AppHarness.LONG)
-                    .until(() -> keysByCall.values().stream().allMatch(keys -> keys.size() >= 3));
+            await().atMost(AppHarness.LONG).until(isDone);
+            await().atMost(AppHarness.LONG).until(() -> app.awaitCaughtUp(Duration.ofSeconds(1)));
         }
+    }
 
-        assertThat(keysByCall).containsOnlyKeys(calls);
+    private boolean hasCalls(int count, String... calls) {
+        return Stream.of(calls)
+                .allMatch(call -> keysByCall.getOrDefault(call, List.of()).size() >= count);
+    }
+
+    /** Expects each of the calls three times, with one idempotency key that no other call has. */
+    private void assertKeysAreKept(String scope, String... calls) {
+        replayTwice(scope, () -> hasCalls(3, calls));
+
         assertThat(keysByCall)
                 .allSatisfy(
                         (call, keys) -> assertThat(Set.copyOf(keys)).as(call).hasSize(1));
         assertThat(keysByCall.values()).extracting(List::getFirst).doesNotHaveDuplicates();
+    }
+
+    private void assertMadeOnce(String... calls) {
+        assertThat(calls)
+                .allSatisfy(call -> assertThat(keysByCall.get(call)).as(call).hasSize(1));
     }
 }

@@ -9,12 +9,13 @@ import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.log.LogRecord;
+import io.streamwright.task.graph.CalledRecord;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.topology.Derivation;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
@@ -38,8 +39,9 @@ public record Replay(
         String aggregations,
         boolean acceptsUnordered,
         long lastEdit) {
-    /** The name is stored. */
+    // The names are stored.
     static final String DERIVATION = "__streamwright.derivation";
+    static final String CALL = "__streamwright.call";
 
     /** Returns whether it is an update that the table in its holder has emitted. */
     public boolean isUpdate() {
@@ -76,12 +78,24 @@ public record Replay(
         return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
-    /** Returns a copy whose record carries the derivation of its failed work, in a header that its task removes. */
-    public Replay continuing(Derivation failed) {
-        Header[] headers = new RecordHeaders(record.headers())
-                .add(DERIVATION, failed.toText().getBytes(UTF_8))
-                .toArray();
-        return with(new LogRecord(record.offset(), record.timestamp(), record.key(), record.value(), headers));
+    /**
+     * Returns a copy whose record says where its work has failed, in headers that its task removes.
+     *
+     * @param call the text of a {@link CalledRecord}; empty if the replay starts with the record
+     */
+    public Replay continuing(Derivation failed, String call) {
+        Headers headers = new RecordHeaders(record.headers())
+                .add(DERIVATION, failed.toText().getBytes(UTF_8));
+        if (!call.isEmpty()) {
+            headers.add(CALL, call.getBytes(UTF_8));
+        }
+        return with(
+                new LogRecord(record.offset(), record.timestamp(), record.key(), record.value(), headers.toArray()));
+    }
+
+    Optional<CalledRecord> called() {
+        return Optional.ofNullable(new RecordHeaders(record.headers()).lastHeader(CALL))
+                .map(header -> CalledRecord.parse(new String(header.value(), UTF_8)));
     }
 
     Optional<Derivation> derivation() {

@@ -54,6 +54,7 @@ public final class ReplayFeed {
     private final Supplier<UpdatePaths> updates;
     private final Supplier<List<Grouping>> groupings;
     private final Supplier<CopyPaths> copies;
+    private final Supplier<CallPaths> calls;
     private final Supplier<EditMarks> edits;
     private final Map<Runnable, Set<TopicPartition>> subscribers = new ConcurrentHashMap<>();
 
@@ -85,6 +86,7 @@ public final class ReplayFeed {
         this.edits = Suppliers.memoize(() -> fills.recorded().edits());
         this.groupings = Suppliers.memoize(() -> Grouping.allOf(topology));
         this.copies = Suppliers.memoize(() -> new CopyPaths(topology));
+        this.calls = Suppliers.memoize(() -> new CallPaths(topology));
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
@@ -100,6 +102,10 @@ public final class ReplayFeed {
 
     CopyPaths copies() {
         return copies.get();
+    }
+
+    CallPaths calls() {
+        return calls.get();
     }
 
     EditMarks edits() {

@@ -22,6 +22,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.CalledRecord;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.WorkSource;
@@ -32,6 +33,7 @@ import io.streamwright.task.output.Output;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.RawInput;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -437,6 +439,11 @@ public final class TaskReplays implements WorkSource, TransactionalState {
      * updates of an aggregation are current, and pass.
      */
     private Unit applyOutside(Set<String> gates, Set<String> userCode, Replay replay, InputSource source) {
+        if (calledOf(replay)
+                .filter(called -> feed.calls().isBehind(gates, called.node()))
+                .isPresent()) {
+            return Unit.LEFT_OUT;
+        }
         nodes.emitHeldBy(userCode);
         return nodes.withGates(gates, feed.paths().streamsOfTables(), () -> {
             Unit unit = apply(replay, source, Set.of());
@@ -457,12 +464,30 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         Derivation derivation = replay.derivation()
                 .orElseGet(() -> context.derivations().startingAt(isHeld ? null : replay.source()))
                 .inReplay(replay.id().asLong());
+        var held = new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset());
+        CalledRecord called = calledOf(replay).orElse(null);
+        if (called != null) {
+            RawInput input = isHeld
+                    ? new RawInput(
+                            null, -1, raw.timestamp(), raw.key(), raw.value(), held.mark(marked, derivation.path()))
+                    : new RawInput(replay.source(), raw.offset(), raw.timestamp(), raw.key(), raw.value(), marked);
+            nodes.callAgain(replay.id(), called, input, derivation);
+            return Unit.STEP;
+        }
+        replay.called()
+                .ifPresent(gone -> LOG.warn(
+                        "task {} no longer has operator {}, so a replay starts at its input and repeats the other work on that. Name a call to avoid this",
+                        context.environment().taskId(),
+                        gone.node()));
         if (isHeld) {
-            var held = new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset());
             nodes.without(excluded, () -> nodes.resume(held, raw, derivation));
             return Unit.STEP;
         }
         return context.derivations().continuing(derivation, () -> process(replay, raw, source, excluded));
+    }
+
+    private Optional<CalledRecord> calledOf(Replay replay) {
+        return replay.called().filter(called -> nodes.makesCalls(called.node()));
     }
 
     private Unit process(Replay replay, LogRecord raw, InputSource source, Set<String> excluded) {

@@ -75,7 +75,15 @@ final class TaskSkips implements SkipImpact {
     public void describe(FaultContext at, DeadLetterFacts facts, Headers headers) {
         Optional<ReplayMark> replay = ReplayMark.in(at.headers());
         add(headers, DeadLetterHeaders.REPLAY, replay.map(ReplayMark::id).orElse(""));
-        add(headers, DeadLetterHeaders.DERIVATION, derivationOf(at));
+        String derivation = derivationOf(at);
+        add(headers, DeadLetterHeaders.DERIVATION, derivation);
+        if (!derivation.isEmpty()) {
+            task.context()
+                    .derivations()
+                    .called()
+                    .filter(called -> !feed.calls().startsAtInput(called.node()))
+                    .ifPresent(called -> add(headers, DeadLetterHeaders.CALL, called.toText()));
+        }
         long lastEdit = replay.map(ReplayMark::lastEdit).orElse(feed.edits().lastEdit());
         add(headers, DeadLetterHeaders.EDIT, lastEdit == 0 ? "" : Long.toString(lastEdit));
         sourceOf(at)

@@ -65,7 +65,7 @@ public final class DeadLetterHeaders {
     /** How many of the first headers are the input record's, if some of them have these names. */
     public static final String INHERITED = OWN + "inherited";
 
-    /** The part that was cut to fit the topic: {@code text}, {@code old_value} or {@code record}. */
+    /** The part that was cut to fit the topic: {@code text}, {@code call}, {@code old_value} or {@code record}. */
     public static final String SHORTENED = OWN + "shortened";
 
     /** The {@link #inputId} of a record that was left out. */
@@ -82,6 +82,9 @@ public final class DeadLetterHeaders {
 
     /** The derivation of the failed work, by which its calls keep their idempotency keys. Present if its task makes calls. */
     public static final String DERIVATION = OWN + "derivation";
+
+    /** The record that a call has got, if a replay must continue from there, since the input has had other effects. */
+    public static final String CALL = OWN + "call";
 
     /** Present for a {@link HeldRecord}. */
     public static final String HELD = OWN + "held";

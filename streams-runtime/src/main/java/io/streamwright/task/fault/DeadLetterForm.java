@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -18,6 +19,8 @@ enum DeadLetterForm {
     WHOLE(Integer.MAX_VALUE, Loss.TEXT),
     SHORT_TEXTS(2_048, Loss.TEXT),
     SHORTEST_TEXTS(64, Loss.TEXT),
+    WITHOUT_CALL(2_048, Loss.CALL),
+    SHORTEST_WITHOUT_CALL(64, Loss.CALL),
     WITHOUT_OLD_VALUE(2_048, Loss.OLD_VALUE),
     SHORTEST_WITHOUT_OLD_VALUE(64, Loss.OLD_VALUE),
     WITHOUT_RECORD(2_048, Loss.RECORD),
@@ -26,6 +29,7 @@ enum DeadLetterForm {
     /** The most that a form leaves out. The names are stored in lower case. */
     private enum Loss {
         TEXT,
+        CALL,
         OLD_VALUE,
         RECORD
     }
@@ -42,12 +46,13 @@ enum DeadLetterForm {
     }
 
     boolean appliesTo(LogRecord whole) {
-        if (loss != Loss.OLD_VALUE) {
-            return true;
-        }
-        var parts = new DeadLetterHeaders(whole.headers());
-        return !parts.text(DeadLetterHeaders.HELD).isEmpty()
-                && !parts.text(DeadLetterHeaders.AGGREGATIONS).isEmpty();
+        Predicate<String> has =
+                name -> !new DeadLetterHeaders(whole.headers()).text(name).isEmpty();
+        return switch (loss) {
+            case TEXT, RECORD -> true;
+            case CALL -> has.test(DeadLetterHeaders.CALL);
+            case OLD_VALUE -> has.test(DeadLetterHeaders.HELD) && has.test(DeadLetterHeaders.AGGREGATIONS);
+        };
     }
 
     LogRecord of(LogRecord whole) {
@@ -63,6 +68,9 @@ enum DeadLetterForm {
             } else if (hasRecord || !header.key().equals(DeadLetterHeaders.INHERITED)) {
                 headers.add(header);
             }
+        }
+        if (loss != Loss.TEXT) {
+            headers.remove(DeadLetterHeaders.CALL);
         }
         if (loss == Loss.OLD_VALUE) {
             // Half an update must not be replayed. Without a holder, it is a derived result like any other.

@@ -67,6 +67,14 @@ public final class BackgroundWork {
         return all.stream().anyMatch(registered -> registered.work.kind() == OperatorWork.Kind.CALL);
     }
 
+    /** Returns the work of a node that makes calls. */
+    Optional<OperatorWork> callsOf(String node) {
+        return all.stream()
+                .filter(one -> one.node.name().equals(node) && one.work.kind() == OperatorWork.Kind.CALL)
+                .map(Registered::work)
+                .findFirst();
+    }
+
     SharedWork shared() {
         return shared;
     }

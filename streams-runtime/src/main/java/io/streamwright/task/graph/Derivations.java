@@ -7,6 +7,8 @@ import io.streamwright.log.client.HeldRecord;
 import io.streamwright.loop.Nonces;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.OperatorWork;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -25,6 +27,18 @@ public final class Derivations {
 
     public Derivation current() {
         return unit().derivation;
+    }
+
+    /** Returns the record of the call whose result or failure the current unit is. */
+    public Optional<CalledRecord> called() {
+        return Optional.ofNullable(unit().called).map(Supplier::get);
+    }
+
+    /** Lets the current unit go on where an earlier one has given a record to a node. */
+    void resumeAt(GraphNode node, OperatorWork.Resumed resumed) {
+        var unit = new Unit(current().withPath(resumed.path()), unit().called);
+        unit.received.add(node, resumed.ordinal());
+        cursor.unit(unit);
     }
 
     /** Counts a record for a node, and returns how many the node had received from the current unit. */
@@ -51,7 +65,7 @@ public final class Derivations {
     private Unit unit() {
         Unit unit = cursor.unit();
         if (unit == null) {
-            unit = new Unit(newDerivation());
+            unit = new Unit(newDerivation(), null);
             cursor.unit(unit);
         }
         return unit;
@@ -71,9 +85,11 @@ public final class Derivations {
     /** A unit of work, and how many records it has given to each operator that makes calls. */
     static final class Unit {
         private final Derivation derivation;
+        private final @Nullable Supplier<CalledRecord> called;
         private final Multiset<GraphNode> received = HashMultiset.create(1);
 
-        Unit(Derivation derivation) {
+        Unit(Derivation derivation, @Nullable Supplier<CalledRecord> called) {
+            this.called = called;
             this.derivation = derivation;
         }
     }

@@ -13,6 +13,7 @@ import io.streamwright.task.fault.SkipImpact;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.RawInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,7 +55,8 @@ public final class NodeCalls {
     private boolean runUnit(String node, Object id, HeldResult row, @Nullable Derivation derivation, Runnable work) {
         FaultCounts before = faults.counts();
         steps.run(
-                new OperatorWork.Step(id, row.timestamp(), null, null, work, null, derivation, () -> row), node(node));
+                new OperatorWork.Step(id, row.timestamp(), null, null, work, null, derivation, () -> row, null),
+                node(node));
         task.cursor().moveTo(null);
         return faults.counts().equals(before);
     }
@@ -146,6 +148,29 @@ public final class NodeCalls {
                         .accept(withHeaders.apply(new RecordHeaders(raw.headers())
                                 .remove(DeadLetterHeaders.REPLAY_MARK)
                                 .toArray())));
+    }
+
+    public boolean makesCalls(String node) {
+        return task.work().callsOf(node).isPresent();
+    }
+
+    /** Gives a call the record that it had got from a replayed input, as a unit of work. No other node sees the input. */
+    public void callAgain(Object id, CalledRecord called, RawInput input, Derivation derivation) {
+        GraphNode call = node(called.node());
+        Runnable work = () -> {
+            OperatorWork.Resumed resumed = task.work()
+                    .callsOf(called.node())
+                    .flatMap(calls -> calls.resume(called.saved()))
+                    .orElseThrow();
+            task.derivations().resumeAt(call, resumed);
+            @SuppressWarnings("unchecked") // the graph is untyped
+            var record = (Record<@Nullable Object, @Nullable Object>) resumed.record();
+            deliver(called.node(), record);
+        };
+        steps.run(
+                new OperatorWork.Step(id, input.timestamp(), input, null, work, null, derivation, null, called::saved),
+                call);
+        task.cursor().moveTo(null);
     }
 
     /** Sets what describes the skipped failures of the nodes. */

@@ -83,7 +83,10 @@ public final class OperatorSteps {
                     Nonces.next(),
                     row == null ? ofId : HeldRecord.pathIn(row.headers()).orElse(ofId));
         }
-        task.cursor().unit(new Derivations.Unit(derivation));
+        Supplier<byte[]> pending = step.pending();
+        task.cursor()
+                .unit(new Derivations.Unit(
+                        derivation, pending == null ? null : () -> new CalledRecord(node.name(), pending.get())));
         // After a rewind, the name of an uncommitted timer may go to another one.
         Object id = List.of(node.name(), step.id(), row == null ? 0L : row.valueHash());
         task.setbacks().search().takeStep(id, input != null);

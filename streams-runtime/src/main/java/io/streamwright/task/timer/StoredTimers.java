@@ -206,7 +206,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         Header[] traceContext = remove(key, DueIndex.id(key));
         Runnable callback = times.inTrace(traceContext, () -> onTimer.accept(read(key, payload)));
         long timestamp = isEventTime ? DueIndex.dueMs(key) : times.workTimeMs();
-        return new Step(key, timestamp, null, null, callback, null, null, () -> held(key, payload, timestamp));
+        return new Step(key, timestamp, null, null, callback, null, null, () -> held(key, payload, timestamp), null);
     }
 
     private HeldResult held(Bytes row, byte[] stored, long firedMs) {

@@ -315,7 +315,8 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             context.commit();
         }
         if (failure == null) {
-            return new Step(row.identity(), row.timestamp(), input, null, action, null, derivation, null);
+            return new Step(
+                    row.identity(), row.timestamp(), input, null, action, null, derivation, null, row::withoutInput);
         }
         Throwables.throwIfInstanceOf(failure, Error.class);
         Exception error = failure instanceof Exception exception ? exception : new StreamsException(failure);
@@ -327,7 +328,16 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             };
             return new Step(row.identity(), row.timestamp(), input, null, escalation, null);
         }
-        return new Step(row.identity(), row.timestamp(), input, readable(row, error), action, error, derivation, null);
+        return new Step(
+                row.identity(),
+                row.timestamp(),
+                input,
+                readable(row, error),
+                action,
+                error,
+                derivation,
+                null,
+                row::withoutInput);
     }
 
     @SuppressWarnings("NullAway") // the graph is untyped, and a result may be null
@@ -339,14 +349,18 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                 new RecordHeaders(row.content().headers())));
     }
 
+    private Record<K, V> recordOf(PendingRow row) {
+        return new Record<>(
+                codec.key(row),
+                codec.value(row),
+                row.timestamp(),
+                new RecordHeaders(row.content().headers()));
+    }
+
     /** Returns the record for the exception handler; null if it cannot be deserialized, which is added to the error. */
     private @Nullable Record<K, V> readable(PendingRow row, Exception error) {
         try {
-            return new Record<>(
-                    codec.key(row),
-                    codec.value(row),
-                    row.timestamp(),
-                    new RecordHeaders(row.content().headers()));
+            return recordOf(row);
         } catch (RuntimeException e) {
             if (!e.equals(error)) {
                 error.addSuppressed(e);
@@ -388,6 +402,12 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public boolean hasRecordsOf(InputId input) {
         return pending.inputs().isUsed(input);
+    }
+
+    @Override
+    public Optional<Resumed> resume(byte[] saved) {
+        PendingRow row = PendingRow.decode(saved);
+        return Optional.of(new Resumed(recordOf(row), row.ownDerivation().path(), row.ordinal()));
     }
 
     @Override

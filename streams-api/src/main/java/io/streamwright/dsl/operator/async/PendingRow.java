@@ -198,9 +198,29 @@ record PendingRow(
         return Hashing.murmur3_128().hashBytes(out.toByteArray());
     }
 
-    Derivation derivationOfResult(String operator) {
+    /** Returns the stored form for a dead letter, which has the input itself. */
+    byte[] withoutInput() {
+        return new PendingRow(
+                        0,
+                        ownDerivation(),
+                        ordinal,
+                        timestamp,
+                        content,
+                        serdeHeaders,
+                        inputId,
+                        null,
+                        partition,
+                        content)
+                .encode();
+    }
+
+    Derivation ownDerivation() {
         // The key of a row of the first release has no nonce, so a replay must have none either.
-        Derivation own = derivation != null ? derivation : new Derivation(0, sequence);
+        return derivation != null ? derivation : new Derivation(0, sequence);
+    }
+
+    Derivation derivationOfResult(String operator) {
+        Derivation own = ownDerivation();
         Hasher path = Hashing.murmur3_128().newHasher().putLong(own.path()).putInt(ordinal);
         return own.withPath(path.putUnencodedChars(operator).hash().asLong());
     }

@@ -9,6 +9,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.FansOut;
 import io.streamwright.topology.Undoable;
 import io.streamwright.topology.ValueStep;
 import java.util.Objects;
@@ -120,7 +121,7 @@ public final class RecordSteps {
     public static <K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
             FixedKeyProcessorSupplier<K, V, VOut> flatMapValues(
                     ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper) {
-        return () -> new ValueStep<K, V, VOut>() {
+        final class FlatMapValues extends ValueStep<K, V, VOut> implements FansOut {
             @Override
             public void process(Record<K, V> record) {
                 Iterable<? extends VOut> made = Objects.requireNonNull(
@@ -130,7 +131,8 @@ public final class RecordSteps {
                     children.accept(record.withValue(value));
                 }
             }
-        };
+        }
+        return FlatMapValues::new;
     }
 
     /** Implements {@code KStream.flatMap}. */
@@ -145,7 +147,7 @@ public final class RecordSteps {
                                     ? super V,
                                     ? extends Iterable<? extends KeyValue<? extends KOut, ? extends VOut>>>
                             mapper) {
-        return () -> new Step<K, V, KOut, VOut>() {
+        final class FlatMap extends Step<K, V, KOut, VOut> implements FansOut {
             @Override
             public void process(Record<K, V> record) {
                 Iterable<? extends KeyValue<? extends KOut, ? extends VOut>> made = Objects.requireNonNull(
@@ -157,7 +159,8 @@ public final class RecordSteps {
                                     new Record<KOut, VOut>(pair.key, pair.value, record.timestamp(), record.headers()));
                 }
             }
-        };
+        }
+        return FlatMap::new;
     }
 
     private abstract static class Step<
