@@ -49,6 +49,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,6 +77,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +111,21 @@ final class SnapshotsTest {
     void createBucket() {
         log.tombstoneRetentionMs = OptionalLong.of(DAY.toMillis());
         bucket = Bucket.at(directory.resolve("bucket").toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisabledOnOs(OS.WINDOWS)
+    void directoryOfTheApplication_isClosedToOtherUsers(boolean existed) throws IOException {
+        Path own = directory.resolve("bucket/app");
+        if (existed) {
+            Files.setPosixFilePermissions(Files.createDirectories(own), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+
+        bucket.put("app/store/0/object", Files.writeString(directory.resolve("object"), "rows"));
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(own)))
+                .endsWith("---");
     }
 
     static Stream<Kind<?>> kinds() {

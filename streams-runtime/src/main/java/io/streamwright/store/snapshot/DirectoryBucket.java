@@ -3,6 +3,7 @@ package io.streamwright.store.snapshot;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
+import io.streamwright.lock.PrivateDirectories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
@@ -42,6 +43,8 @@ record DirectoryBucket(Path root) implements Bucket {
     @Override
     public void put(String name, Path file) throws IOException {
         Path draft = root.resolve(name + ".draft");
+        // The root may be shared with other applications, which run as other users.
+        PrivateDirectories.create(root.resolve(Path.of(name).getName(0)));
         Files.createDirectories(requireNonNull(draft.getParent()));
         try {
             Files.copy(file, draft, StandardCopyOption.REPLACE_EXISTING);

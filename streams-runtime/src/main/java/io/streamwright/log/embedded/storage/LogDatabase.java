@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.lock.PrivateDirectories;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -60,10 +61,10 @@ final class LogDatabase implements AutoCloseable {
         Path database = directory.resolve(LogFiles.DATABASE);
         if (marker.state() != LogMarker.State.READY) {
             if (LogFiles.list(directory, OWN_ENTRIES).equals(LogFiles.list(directory, LogFiles.ANY))) {
-                LogFiles.createPrivate(directory);
+                PrivateDirectories.create(directory);
             }
             MarkerFile.store(directory, marker);
-            LogFiles.createPrivate(database);
+            PrivateDirectories.create(database);
         }
         RocksFamilies families = switch (marker.state()) {
             case CREATING, INCOMPLETE -> RocksFamilies.create(database, tuning);

@@ -1,21 +1,16 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.lock.PrivateDirectories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** File system operations on the directories of logs. */
 final class LogFiles {
@@ -27,8 +22,6 @@ final class LogFiles {
     static final String DATA_FILE = "\\d{6,18}\\.(log|sst|blob)";
     static final String MANIFEST = "MANIFEST-\\d+";
     static final String ANY = "(?s).*";
-
-    private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
     private LogFiles() {}
 
@@ -62,22 +55,6 @@ final class LogFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Creates a directory if it is missing, and closes it to everyone but its owner and group. */
-    static void createPrivate(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        if (!isPosix(directory)) {
-            return;
-        }
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
-        try {
-            if (permissions.retainAll(PosixFilePermissions.fromString("rwxrwx---"))) {
-                Files.setPosixFilePermissions(directory, permissions);
-            }
-        } catch (FileSystemException notTheOwner) {
-            LOG.warn("{} stays accessible to all users; run chmod o-rwx on it: {}", directory, notTheOwner.toString());
-        }
-    }
-
     /**
      * Creates {@code target} for a backup or repair of the log in {@code source}, and marks it as incomplete so that it
      * cannot be opened yet.
@@ -92,9 +69,9 @@ final class LogFiles {
             throw new InvalidConfigurationException(
                     "target " + target + " exists and is not an empty directory; choose a new one");
         }
-        createPrivate(target);
+        PrivateDirectories.create(target);
         MarkerFile.store(target, LogMarker.ofNewId(LogMarker.State.INCOMPLETE));
-        createPrivate(target.resolve(DATABASE));
+        PrivateDirectories.create(target.resolve(DATABASE));
     }
 
     /** Deletes a scratch directory that has no subdirectories, if it exists. */
