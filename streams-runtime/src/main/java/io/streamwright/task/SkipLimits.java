@@ -2,6 +2,8 @@ package io.streamwright.task;
 
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.SkipScope;
+import io.streamwright.task.graph.SkipRecorder;
+import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.List;
@@ -40,6 +42,18 @@ record SkipLimits(TaskDefinition definition, SkipScope wanted) {
      */
     boolean undoesRowsOf(String keeper) {
         return ofTask() == SkipScope.RECORD && !hasOtherSteps(keeper);
+    }
+
+    /** Returns when a task may undo a record of the source topic from which a processor restores its store. */
+    SkipRecorder.Undo undoOf(String keeper) {
+        if (undoesRowsOf(keeper)) {
+            return SkipRecorder.Undo.ALWAYS;
+        }
+        boolean isTable = definition.subTopology().nodes().stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor
+                        && processor.name().equals(keeper)
+                        && processor.work().isBuiltIn());
+        return isTable ? SkipRecorder.Undo.IF_NOTED : SkipRecorder.Undo.NEVER;
     }
 
     private boolean hasOtherSteps(String keeper) {

@@ -428,10 +428,15 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     }
 
     @Test
-    void wholeRecordsWithAStepBehindATableWithoutChangelog_skipOnlyThatStep() {
+    void recordsSkippedWholeBehindATableWithoutChangelog_stayOutWhileTheyCanBeNoted() {
         scope = StreamsConfig.ERRORS_SKIP_SCOPE_RECORD;
         try (TopologyTestDriver driver = start(tableBeforeAFailingStep(optimizing()))) {
-            addRow(driver, "a", Step.PROCESSOR.name());
+            for (int index = 0; index < 16; index++) {
+                addRow(driver, "k" + index, "1");
+                pipe(driver, topic, "k" + index, Step.PROCESSOR.name());
+            }
+            addRow(driver, "good", "1");
+            addRow(driver, "beyond", Step.PROCESSOR.name());
 
             assertRestoredDespite(0, driver);
         }

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,6 +96,19 @@ final class SkipWholeRecordTest {
             app.pipe("ann=1", "zoe=x");
 
             assertThat(List.of(app.read("archive"), app.read("later"))).containsOnly(List.of(archived.split(" ")));
+        }
+    }
+
+    @Test
+    void rowFailsBehindATableThatReusesItsSourceTopic_leavesOnlyItsDeadLetter() {
+        Materialized<String, String, KeyValueStore<Bytes, byte[]>> rows = Materialized.as("rows");
+        addTransfers(builder.table("in", rows.withCachingDisabled()).toStream());
+        try (var app = new SkippingApp(builder, null, Map.of("topology.optimization", "all"))) {
+            app.pipe("bob=10", "zoe=20");
+
+            assertThat(app.driver.getKeyValueStore("balances").get("ann")).isEqualTo(-10L);
+            assertThat(app.driver.getKeyValueStore("rows").get("zoe")).isNull();
+            assertThat(app.deadLetters()).containsExactly("zoe=20 input none in");
         }
     }
 
