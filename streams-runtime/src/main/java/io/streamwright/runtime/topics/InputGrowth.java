@@ -126,7 +126,7 @@ public final class InputGrowth implements WorkSource {
         try {
             now = PartitionLookups.resultOf(Objects.requireNonNull(count));
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
-            LOG.info("the input of {} waits until its topic can be described: {}", input, failure.toString());
+            LOG.warn("the input of {} waits until its topic can be described: {}", input, failure.toString());
             retryAtMs = task.context().clock().monotonicMs() + RETRY_MS;
             lookUp();
             return Unit.NONE;
