@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.ArrayType;
 import com.google.common.collect.Range;
 import com.google.common.primitives.Primitives;
@@ -147,12 +146,7 @@ final class ExactValues extends BeanDeserializerModifier {
 
         private void check(JsonParser value) throws IOException {
             if (!fits(value, type)) {
-                String shown = value.hasToken(JsonToken.VALUE_STRING) ? '"' + value.getText() + '"' : value.getText();
-                throw MismatchedInputException.from(
-                        value,
-                        type,
-                        shown + " is not a value of type "
-                                + Primitives.unwrap(type).getSimpleName());
+                throw new JsonErrors.Rejection(value, JsonErrors.notOfType(Primitives.unwrap(type)));
             }
         }
     }

@@ -3,20 +3,16 @@ package io.streamwright.json;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,7 +24,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -45,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Read input with {@link #strict}. The constructors accept absent and null fields, which become null, 0 or false, so
  * that stored values stay readable when their class gains a field.
  *
- * <p>A type that Jackson cannot handle, for example for lack of a module, causes an {@link UnusableSerdeException}.
+ * <p>A type that Jackson cannot handle, for example for lack of a module, causes an {@link UnusableSerdeException}. An error names the
+ * field, but does not quote the value.
  *
  * <p>A value past one of these limits causes a {@link SerializationException}, when it is written as well as when it is read. A mapper of
  * your own has the limits of its {@link StreamReadConstraints}.
@@ -73,9 +69,6 @@ public class JsonSerde<T> implements Serde<T> {
             .enable(
                     DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                     DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
-
-    /** How Jackson reports a field that occurs twice in the JSON for a record: as an error in the definition of the class. */
-    private static final String REPEATED_FIELD = "No fallback setter";
 
     private static final int MAX_WRITTEN_DEPTH = 500;
 
@@ -232,7 +225,7 @@ public class JsonSerde<T> implements Serde<T> {
         try {
             T value = json == null ? null : reader.readValue(migrated(json));
             if (value == null && json != null && !acceptsNull) {
-                throw MismatchedInputException.from(null, rawType, "the value is null");
+                throw new JsonErrors.Rejection(null, "the value is null");
             }
             return value;
         } catch (IOException e) {
@@ -258,27 +251,12 @@ public class JsonSerde<T> implements Serde<T> {
         return json;
     }
 
-    private SerializationException failure(String verb, String topic, IOException cause) {
-        String reason = reason(cause);
-        String message = "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": "
-                + ShortErrors.cut(reason);
-        return cause instanceof InvalidDefinitionException && !reason.contains(REPEATED_FIELD)
-                ? new UnusableSerdeException(message, ShortErrors.cut(cause))
-                : new SerializationException(message, ShortErrors.cut(cause));
-    }
-
-    /** Returns Jackson's message on one line, with the path of the field in place of its description of the source. */
-    private static String reason(IOException error) {
-        if (!(error instanceof JsonProcessingException json)) {
-            return String.valueOf(error.getMessage());
-        }
-        String reason = String.valueOf(json.getOriginalMessage()).replaceAll("\\[Source: [^;]*; ([^]]*)]", "$1");
-        if (!(error instanceof JsonMappingException mapping)
-                || mapping.getPath().isEmpty()) {
-            return reason;
-        }
-        return mapping.getPath().stream()
-                .map(step -> step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName())
-                .collect(Collectors.joining(".", "field ", ": " + reason));
+    private SerializationException failure(String verb, String topic, IOException error) {
+        IOException cause = JsonErrors.reworded(error);
+        String message =
+                "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": " + cause.getMessage();
+        return JsonErrors.isOfType(error)
+                ? new UnusableSerdeException(message, cause)
+                : new SerializationException(message, cause);
     }
 }

@@ -113,28 +113,26 @@ final class RequiredFields extends BeanDeserializerModifier {
                 SettableBeanProperty property = bean.findProperty(parser.currentName());
                 object.writeFieldName(parser.currentName());
                 parser.nextToken();
-                if (property != null && hasValue(parser, property, context)) {
+                if (property != null && hasValue(parser, property)) {
                     missing.remove(property.getName());
                 }
                 object.copyCurrentStructure(parser);
             }
             object.writeEndObject();
             if (!missing.isEmpty()) {
-                return context.reportInputMismatch(this, "no value for %s", String.join(", ", missing));
+                throw new JsonErrors.Rejection(parser, "no value for " + String.join(", ", missing));
             }
             return super.deserialize(object.asParserOnFirstToken(), context);
         }
 
-        private static boolean hasValue(JsonParser value, SettableBeanProperty property, DeserializationContext context)
-                throws IOException {
+        private static boolean hasValue(JsonParser value, SettableBeanProperty property) throws IOException {
             JavaType type = property.getType();
             boolean isTime = type.isTypeOrSubTypeOf(Temporal.class) || type.isTypeOrSubTypeOf(Date.class);
             if (isTime && value.currentToken().isNumeric() && property.getAnnotation(JsonFormat.class) == null) {
-                context.reportInputMismatch(
-                        property,
-                        "%s is the number %s, whose unit is unknown; write an ISO 8601 time, or declare a long",
-                        property.getName(),
-                        value.getText());
+                throw new JsonErrors.Rejection(
+                        value,
+                        property.getName()
+                                + " is a number, whose unit is unknown; write an ISO 8601 time, or declare a long");
             }
             // Jackson reads an empty string as null for times, ids and the like.
             boolean takesEmptyText = type.isTypeOrSuperTypeOf(String.class) || type.isArrayType();

@@ -15,8 +15,10 @@ import io.streamwright.errors.UnusableSerdeException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.SerializationException;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class JsonSerdeTest {
@@ -158,6 +161,57 @@ final class JsonSerdeTest {
         assertThat(error).isInstanceOf(SerializationException.class).hasMessageContaining("field ");
         assertThat(Throwables.getCausalChain(error))
                 .allMatch(cause -> cause.toString().length() < 1_300);
+    }
+
+    record Person(
+            int age,
+            UUID id,
+            Date born,
+            Thread.State state,
+            Map<String, Integer> scores,
+            Map<Integer, String> notes,
+            Event event,
+            List<Long> list) {}
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            {'age':'x4711'}                 | field age: the value is not of type int
+            {'age':4711.5}                  | field age: the value is not of type int
+            {'age':471147114711}            | field age: the value is not of type int
+            {'age':x4711}                   | the JSON is malformed at line 1, column
+            {'id':'x4711'}                  | field id: the value is not of type UUID
+            {'born':'x4711'}                | field born: the value is not of type Date
+            {'state':'x4711'}               | field state: the value is not of type State
+            {'scores':{'x4711':'many'}}     | field scores.*: the value is not of type Integer
+            {'notes':{'x4711':''}}          | field notes: the value is not of type Integer
+            {'event':{'@type':'x4711'}}     | field event: the value has no known type id
+            {'list':[1,'x4711']}            | field list.1: the value is not of type Long
+            {'list':'x4711'}                | field list: the value is not of type ArrayList
+            'x4711'                         | the value is not of type Person
+            {'age':1} x4711                 | the JSON is malformed
+            x4711                           | the JSON is malformed
+            """)
+    void error_namesTheFieldButNoValue(String json, String reason) {
+        Throwable error = catchThrowable(() -> read(new JsonSerde<>(Person.class), json));
+
+        assertThat(error).isExactlyInstanceOf(SerializationException.class).hasMessageContaining(reason);
+        assertThat(Throwables.getCausalChain(error))
+                .noneMatch(cause -> cause.toString().contains("4711"));
+    }
+
+    record Positive(long number) {
+        Positive {
+            if (number <= 0) {
+                throw new IllegalArgumentException("not positive");
+            }
+        }
+    }
+
+    @Test
+    void exceptionOfAConstructor_staysTheCause() {
+        assertThatThrownBy(() -> read(new JsonSerde<>(Positive.class), "{'number':0}"))
+                .hasMessageEndingWith("not positive")
+                .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class);
     }
 
     private static Chain chainOf(int depth) {

@@ -73,7 +73,7 @@ final class DeadLettersTest {
 
     /** FAIL. */
     @Test
-    void tooLargeOutputThatFails_isOneErrorThatNamesTopicKeySizeLimitAndSetting() {
+    void tooLargeOutputThatFails_isOneErrorThatNamesTopicSizeLimitAndSetting() {
         writeNumbered(50);
         CountingProduction handler = new CountingProduction(false);
 
@@ -83,7 +83,8 @@ final class DeadLettersTest {
         TaskFailure failure = (TaskFailure) AppHarness.awaitFailure(app);
         assertThat(failure)
                 .hasMessageContaining("topic=in partition=0 offset=50")
-                .hasMessageContaining("for topic out with key k50")
+                .hasMessageContaining("for topic out is refused")
+                .hasMessageNotContaining("k50")
                 .hasMessageContaining("takes 2097")
                 .hasMessageContaining("max.message.bytes=1048588");
         assertThat(handler.asked).hasSize(1);

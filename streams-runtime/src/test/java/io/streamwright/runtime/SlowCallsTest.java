@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Asynchronous operators in an application with threads, on both logs. */
 @Tag("broker")
 final class SlowCallsTest {
-    private static final Pattern SLOW_KEY =
-            Pattern.compile("Operator score.* has 1 pending call; key slow has waited (\\d+) ms\\.");
+    private static final Pattern SLOW_KEY = Pattern.compile(
+            "Operator score.* has 1 pending call; the record from offset 0 of .*-in-. has waited (\\d+) ms\\.");
 
     private final String id = "app-" + UUID.randomUUID();
     private final String in = id + "-in";

@@ -83,8 +83,6 @@ public final class RecordFaults implements TransactionalState {
     /** How many skips of one input record wait for its end, which tells whether it has left effects. */
     static final int MAX_WAITING_SKIPS = 1_000;
 
-    private static final int MAX_KEY_LENGTH_IN_MESSAGES = 200;
-
     private static final Logger LOG = LoggerFactory.getLogger(RecordFaults.class);
 
     private final RecordHandlers handlers;
@@ -608,7 +606,7 @@ public final class RecordFaults implements TransactionalState {
                         record.key(),
                         record.value(),
                         List.of(record.headers())),
-                "a record for topic " + record.topic() + " with key " + shortened(key) + " is refused",
+                "a record for topic " + record.topic() + " is refused",
                 refusal,
                 attempt);
     }
@@ -622,13 +620,6 @@ public final class RecordFaults implements TransactionalState {
     public void rejectedBySink(
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, RecordRejectedBySinkException cause) {
         Verify.verify(!shouldRetry(at, null, record, what, cause, 1), "a rejection is not retriable");
-    }
-
-    private static String shortened(@Nullable Object key) {
-        String text = String.valueOf(key);
-        return text.length() <= MAX_KEY_LENGTH_IN_MESSAGES
-                ? text
-                : text.substring(0, MAX_KEY_LENGTH_IN_MESSAGES) + "...";
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.async;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Longs;
 import io.streamwright.dsl.operator.async.Attempts.Stage;
@@ -31,7 +30,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -421,7 +419,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         return pending.oldest()
                 .filter(oldest -> nowNanos - oldest.sinceNanos >= NOTICEABLE_NANOS || !takesInput())
                 .map(oldest -> "has " + pending.size() + " pending " + (pending.size() == 1 ? "call" : "calls")
-                        + (takesInput() ? "" : " and takes no more input") + "; key " + keyOf(oldest) + " has waited "
+                        + (takesInput() ? "" : " and takes no more input") + "; " + originOf(oldest) + " has waited "
                         + TimeUnit.NANOSECONDS.toMillis(nowNanos - oldest.sinceNanos) + " ms"
                         + (oldest.attempts == null || oldest.attempts.failure == null
                                 ? ""
@@ -437,13 +435,12 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                         + " concurrent calls were given up but have not ended";
     }
 
-    private String keyOf(Entry entry) {
+    private String originOf(Entry entry) {
         PendingRow row = pending.read(entry);
-        try {
-            return Ascii.truncate(String.valueOf(codec.key(row)), 200, "...");
-        } catch (RuntimeException e) {
-            return Bytes.wrap(row.content().key()) + " (" + e + ")";
-        }
+        InputId input = row.inputId();
+        return input.partition() == null
+                ? "a record with timestamp " + row.timestamp()
+                : "the record from offset " + input.offset() + " of " + input.partition();
     }
 
     @Override

@@ -47,9 +47,7 @@ public final class TopicPartitioners {
         @Deprecated
         @SuppressWarnings("NullAway") // the partitioner's value type is Void
         public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) {
-            return key == null
-                    ? Optional.empty()
-                    : single(topic, key, given.partitions(topic, key, null, numPartitions));
+            return key == null ? Optional.empty() : single(topic, given.partitions(topic, key, null, numPartitions));
         }
 
         @Override
@@ -57,15 +55,15 @@ public final class TopicPartitioners {
         public Optional<Set<Integer>> partitions(String topic, K key, V value, Headers headers, int numPartitions) {
             return key == null
                     ? Optional.empty()
-                    : single(topic, key, given.partitions(topic, key, null, headers, numPartitions));
+                    : single(topic, given.partitions(topic, key, null, headers, numPartitions));
         }
 
         /** Rejects anything but a single partition, since a row lives in exactly one. */
-        private Optional<Set<Integer>> single(String topic, K key, Optional<Set<Integer>> chosen) {
+        private Optional<Set<Integer>> single(String topic, Optional<Set<Integer>> chosen) {
             if (chosen.isPresent() && chosen.get().size() != 1) {
                 throw new StreamsException("the partitioner of a foreign-key join, "
                         + given.getClass().getName() + ", returned the partitions " + chosen.get() + " of topic "
-                        + topic + " for key " + key + ": it has to return exactly one, that of the key's row");
+                        + topic + " for a key: it has to return exactly one, that of the key's row");
             }
             return chosen;
         }

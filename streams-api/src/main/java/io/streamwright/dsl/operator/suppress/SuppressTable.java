@@ -167,7 +167,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         if (record.key() instanceof Windowed<?> windowed) {
             return windowed.window().end();
         }
-        throw new StreamsException(rule.node + " waits for windows to close, but the table's key " + record.key()
+        throw new StreamsException(rule.node + " waits for windows to close, but a key of the table"
                 + " has no window: use Suppressed.untilTimeLimit");
     }
 

@@ -1,0 +1,123 @@
+package io.streamwright.json;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.exc.StreamReadException;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.PropertyBindingException;
+import com.google.common.base.Throwables;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewords Jackson's errors, which quote the document.
+ *
+ * <p><b>Rule: an error names fields, types and positions, but no value and no key of a map,</b> since it ends up in logs. An exception that the
+ * application's own code has thrown stays its cause.
+ */
+final class JsonErrors {
+    private static final int MAX_CHARS = 1_000;
+
+    /** How Jackson reports a field that occurs twice in the JSON for a record: as an error in the definition of the class. */
+    private static final String REPEATED_FIELD = "No fallback setter";
+
+    private JsonErrors() {}
+
+    /** A mismatch whose message follows the rule. */
+    static final class Rejection extends MismatchedInputException {
+        private static final long serialVersionUID = 1L;
+
+        Rejection(@Nullable JsonParser parser, String reason) {
+            super(parser, reason);
+        }
+    }
+
+    /** Returns whether the type is at fault, whatever the value. */
+    static boolean isOfType(IOException error) {
+        return error instanceof InvalidDefinitionException
+                && !String.valueOf(error.getMessage()).contains(REPEATED_FIELD);
+    }
+
+    /** Returns an error that follows the rule, with the stack trace of the given one. */
+    static IOException reworded(IOException error) {
+        Throwable origin = error;
+        // Jackson wraps what parsers, constructors and setters throw.
+        while (origin instanceof JsonMappingException
+                && !(origin instanceof MismatchedInputException || origin instanceof InvalidDefinitionException)
+                && origin.getCause() != null) {
+            origin = origin.getCause();
+        }
+        boolean isOwn = !(origin instanceof JsonProcessingException || origin instanceof CharConversionException);
+        String message = cut(pathOf(error) + reason(origin));
+        var reworded = new JsonMappingException(null, message, isOwn ? cut(origin) : null);
+        reworded.setStackTrace(error.getStackTrace());
+        return reworded;
+    }
+
+    private static String reason(Throwable error) {
+        return switch (error) {
+            case Rejection own -> own.getOriginalMessage();
+            case InvalidTypeIdException unknown ->
+                "the value has no known type id of " + unknown.getBaseType().toCanonical();
+            case PropertyBindingException _ -> "the class has no such field";
+            case MismatchedInputException mismatch
+            when mismatch.getTargetType() != null -> notOfType(mismatch.getTargetType()) + at(mismatch.getLocation());
+            case MismatchedInputException mismatch -> "the value does not fit its type" + at(mismatch.getLocation());
+            case InputCoercionException range -> notOfType(range.getTargetType());
+            case StreamReadException malformed -> "the JSON is malformed" + at(malformed.getLocation());
+            case CharConversionException _ -> "the bytes are not JSON";
+            case JsonProcessingException ofTypeOrLimit -> String.valueOf(ofTypeOrLimit.getOriginalMessage());
+            default -> error.toString();
+        };
+    }
+
+    static String notOfType(Class<?> type) {
+        return "the value is not of type " + type.getSimpleName();
+    }
+
+    private static String at(@Nullable JsonLocation location) {
+        return location == null || location.getLineNr() < 1
+                ? ""
+                : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+    }
+
+    private static String pathOf(IOException error) {
+        return error instanceof JsonMappingException mapping
+                        && !mapping.getPath().isEmpty()
+                ? mapping.getPath().stream().map(JsonErrors::nameOf).collect(Collectors.joining(".", "field ", ": "))
+                : "";
+    }
+
+    private static String nameOf(JsonMappingException.Reference step) {
+        if (step.getFrom() instanceof Map) {
+            return "*";
+        }
+        return step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName();
+    }
+
+    /** Cuts the middle out of a long message. Its ends name the field and the reason. */
+    private static String cut(String message) {
+        return message.length() <= MAX_CHARS
+                ? message
+                : message.substring(0, MAX_CHARS / 2) + "..." + message.substring(message.length() - MAX_CHARS / 2);
+    }
+
+    /** Returns the error itself if all messages in its chain are short, and otherwise a copy with cut messages. */
+    private static Throwable cut(Throwable error) {
+        if (Throwables.getCausalChain(error).stream()
+                .allMatch(cause -> String.valueOf(cause.getMessage()).length() <= MAX_CHARS)) {
+            return error;
+        }
+        var copy = new IOException(cut(error.toString()), error.getCause() == null ? null : cut(error.getCause()));
+        copy.setStackTrace(error.getStackTrace());
+        return copy;
+    }
+}
