@@ -6,6 +6,7 @@ import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.client.MemberOptions;
 import io.streamwright.log.client.Peers;
 import io.streamwright.log.kafka.access.AclFailures;
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.loop.Pause;
 import io.streamwright.settings.ClassLoading;
@@ -83,6 +84,7 @@ final class KafkaMembership implements GroupMembership {
     private final OtherMembers others;
     private final Consumer<byte[], byte[]> consumer;
     private final CurrentOffsets offsets;
+    private final InstanceFences fences = new InstanceFences(Clock.system());
     private final AclFailures acls;
     private final Runnable onClose;
     private final Peers peers;
@@ -119,7 +121,10 @@ final class KafkaMembership implements GroupMembership {
         config.put(GroupAssignor.REBALANCES, rebalances);
         this.consumer = ClassLoading.call(() -> clients.getConsumer(config));
         this.offsets = new CurrentOffsets(consumer, this::requestRound);
-        rebalances.atEachAssignment(offsets::joined);
+        rebalances.atEachAssignment(() -> {
+            offsets.joined();
+            fences.joined();
+        });
         this.acls = AclFailures.of(config);
         this.peers = new KafkaPeers(this, rebalances, consumer::wakeup, settings, clients, admin);
         this.thread = LoopThread.start(threadName, this::run);
@@ -296,6 +301,18 @@ final class KafkaMembership implements GroupMembership {
         } catch (InconsistentGroupProtocolException refusal) {
             others.met(refusal);
             Pause.forMs(RETRY_MS);
+        } catch (FencedInstanceIdException fenced) {
+            // A configured id is the user's to keep unique, and Kafka Streams stops too.
+            if (identity.isEmpty() || fences.provesAnother()) {
+                throw fenced;
+            }
+            LOG.warn(
+                    "member of group {} joins again, since a broker may have fenced it in error: {}",
+                    groupId(),
+                    fenced.toString());
+            giveUpWork();
+            Pause.forMs(RETRY_MS);
+            subscribe();
         } catch (RetriableException failure) {
             LOG.warn("member of group {} retries: {}", options.groupId(), failure.toString());
             Pause.forMs(RETRY_MS);

@@ -34,6 +34,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -139,6 +140,19 @@ final class CurrentOffsetsTest {
         assertThat(copies()).containsExactly("a", "b");
     }
 
+    @Test
+    void coordinatorFencesTheMemberInError_itJoinsAgain_andNoRecordIsRepeated() {
+        try (var _ = start()) {
+            process("a");
+            clients.fences.set(OLD_RESPONSES);
+            await().atMost(LIMIT).until(() -> clients.fences.get() <= 0);
+
+            process("b");
+        }
+
+        assertThat(copies()).containsExactly("a", "b");
+    }
+
     private StreamsApp start() {
         var builder = new StreamsBuilder();
         builder.stream(name, Consumed.with(Serdes.String(), Serdes.String())).to(output.topic());
@@ -175,6 +189,9 @@ final class CurrentOffsetsTest {
         /** A member that is with a former coordinator finds the present one in its next rebalance. */
         volatile int staleGeneration = Integer.MIN_VALUE;
 
+        /** How many of the member's next polls fail. */
+        final AtomicInteger fences = new AtomicInteger();
+
         /** Whether the member connects to a former coordinator for its next read. */
         final AtomicBoolean reconnects = new AtomicBoolean();
 
@@ -207,6 +224,9 @@ final class CurrentOffsetsTest {
         }
 
         private Object asMember(Consumer<?, ?> consumer, String method, Supplier<Object> call) {
+            if (method.equals("poll") && fences.getAndDecrement() > 0) {
+                throw new FencedInstanceIdException("the coordinator knows an earlier member id");
+            }
             if (method.equals("poll") || method.equals("committed")) {
                 generation = consumer.groupMetadata().generationId();
             }
