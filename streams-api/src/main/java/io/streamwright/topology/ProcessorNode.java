@@ -35,6 +35,9 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
         /** Returns whether a wrapper may have put an {@code EmitOnCommit} processor behind a decorator. */
         boolean isDecorated();
 
+        /** Returns the supplier without a wrapper's decorators, whose processors tell what kind of operator it is. */
+        Supplier<?> unwrapped();
+
         /** Returns why it forwards its records later, if it is such a DSL operator. */
         default Optional<DelaysRecords.Cause> delay() {
             return Optional.empty();
@@ -49,6 +52,7 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      */
     public record FreeKey(
             Supplier<? extends Processor<?, ?, ?, ?>> supplier,
+            Supplier<?> unwrapped,
             boolean isBuiltIn,
             boolean isDecorated,
             Optional<DelaysRecords.Cause> delay,
@@ -62,6 +66,9 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
     public record FixedKey(
-            Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier, boolean isBuiltIn, boolean isDecorated)
+            Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier,
+            Supplier<?> unwrapped,
+            boolean isBuiltIn,
+            boolean isDecorated)
             implements Work {}
 }

@@ -216,6 +216,7 @@ public final class TopologyGraph {
                 name,
                 new ProcessorNode.FreeKey(
                         wrapped,
+                        /* unwrapped= */ supplier,
                         isBuiltIn(supplier),
                         isDecorated,
                         supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty(),
@@ -241,7 +242,11 @@ public final class TopologyGraph {
         FixedKeyProcessorSupplier<?, ?, ?> wrapped =
                 returned(name, wrapper.wrapFixedKeyProcessorSupplier(name, original));
         checkSupplier(name, wrapped);
-        addProcessor(name, new ProcessorNode.FixedKey(wrapped, isBuiltIn(supplier), isDecorated), wrapped, parents);
+        addProcessor(
+                name,
+                new ProcessorNode.FixedKey(wrapped, /* unwrapped= */ supplier, isBuiltIn(supplier), isDecorated),
+                wrapped,
+                parents);
     }
 
     /**
@@ -296,7 +301,8 @@ public final class TopologyGraph {
         add(new ProcessorNode(
                 processor,
                 List.of(source.name()),
-                new ProcessorNode.FreeKey(supplier, isBuiltIn(supplier), false, Optional.empty(), Optional.empty()),
+                new ProcessorNode.FreeKey(
+                        supplier, supplier, isBuiltIn(supplier), false, Optional.empty(), Optional.empty()),
                 Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());

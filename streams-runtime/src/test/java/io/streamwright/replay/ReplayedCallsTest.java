@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.TopologyConfig;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Async;
@@ -16,8 +18,15 @@ import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyProcessorContext;
+import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.ProcessorWrapper;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
+import io.streamwright.processor.api.WrappedProcessorSupplier;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
@@ -110,6 +119,56 @@ final class ReplayedCallsTest {
 
         assertKeysAreKept("record", "charge a");
         assertThat(counts).containsOnly(1L);
+    }
+
+    @Test
+    void wrapperHidesTheFlatMap_onlyTheFailedCallIsMadeAgain() {
+        Properties wrapping = settings("record");
+        wrapping.put("processor.wrapper.class", Decorating.class.getName());
+        var wrapped = new StreamsBuilder(new TopologyConfig(new StreamsConfig(wrapping)));
+        call(
+                "charge",
+                "b",
+                wrapped.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                        .flatMapValues(_ -> List.of("a", "b")));
+        harness.write("in", "ann", "a");
+
+        try (StreamsApp app = harness.app(wrapped.build(wrapping), wrapping)) {
+            app.start();
+            await().atMost(AppHarness.LONG)
+                    .until(() -> harness.readBytes("dead").size() == 1);
+            assertThat(DeadLetterQueue.of(wrapping).replay(_ -> true)).isEqualTo(1);
+            await().atMost(AppHarness.LONG).until(() -> hasCalls(2, "charge b"));
+        }
+
+        assertMadeOnce("charge a");
+    }
+
+    /** Puts each fixed-key processor behind one of its own. */
+    public static final class Decorating implements ProcessorWrapper {
+        @Override
+        public <K, V, KOut, VOut> WrappedProcessorSupplier<K, V, KOut, VOut> wrapProcessorSupplier(
+                String name, ProcessorSupplier<K, V, KOut, VOut> supplier) {
+            return ProcessorWrapper.asWrapped(supplier);
+        }
+
+        @Override
+        public <K, V, VOut> WrappedFixedKeyProcessorSupplier<K, V, VOut> wrapFixedKeyProcessorSupplier(
+                String name, FixedKeyProcessorSupplier<K, V, VOut> supplier) {
+            return () -> new FixedKeyProcessor<>() {
+                private final FixedKeyProcessor<K, V, VOut> operator = supplier.get();
+
+                @Override
+                public void init(FixedKeyProcessorContext<K, VOut> context) {
+                    operator.init(context);
+                }
+
+                @Override
+                public void process(FixedKeyRecord<K, V> record) {
+                    operator.process(record);
+                }
+            };
+        }
     }
 
     @Test

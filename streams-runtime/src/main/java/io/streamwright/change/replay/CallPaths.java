@@ -62,11 +62,7 @@ final class CallPaths {
         if (processor.work().delay().isPresent()) { // its store has the record only while that waits
             return true;
         }
-        Object step = switch (processor.work()) {
-            case ProcessorNode.FreeKey work -> work.supplier().get();
-            case ProcessorNode.FixedKey work -> work.supplier().get();
-        };
-        return !(step instanceof FansOut)
+        return !(processor.work().unwrapped().get() instanceof FansOut)
                 && processor.stores().stream()
                         .allMatch(store -> topology.tables().ofStore(store).isPresent());
     }
