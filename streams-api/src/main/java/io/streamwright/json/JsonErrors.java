@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamReadException;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.UnresolvedForwardReference;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -29,6 +30,9 @@ final class JsonErrors {
     /** How Jackson reports a field that occurs twice in the JSON for a record: as an error in the definition of the class. */
     private static final String REPEATED_FIELD = "No fallback setter";
 
+    /** How Jackson reports a single value for a class that has no constructor for one. The value follows. */
+    private static final String NO_CONSTRUCTOR = "-argument constructor/factory method";
+
     private JsonErrors() {}
 
     /** A mismatch whose message follows the rule. */
@@ -42,8 +46,24 @@ final class JsonErrors {
 
     /** Returns whether the type is at fault, whatever the value. */
     static boolean isOfType(IOException error) {
-        return error instanceof InvalidDefinitionException
+        return error instanceof InvalidDefinitionException definition
+                && !isScalarForContainer(definition)
                 && !String.valueOf(error.getMessage()).contains(REPEATED_FIELD);
+    }
+
+    /** Jackson blames the type if it finds a string in place of some containers, such as an {@code int[]}. */
+    private static boolean isScalarForContainer(InvalidDefinitionException error) {
+        return error.getType() != null
+                && error.getType().isContainerType()
+                && String.valueOf(error.getMessage()).contains(NO_CONSTRUCTOR);
+    }
+
+    /** Tells an error of Jackson's parser from one of the application's code. */
+    private static boolean isNumberOutOfRange(Throwable error) {
+        StackTraceElement[] frames = error.getStackTrace();
+        return error instanceof NumberFormatException
+                && frames.length > 0
+                && frames[0].getClassName().startsWith(JsonParser.class.getPackageName());
     }
 
     /** Returns an error that follows the rule, with the stack trace of the given one. */
@@ -55,7 +75,9 @@ final class JsonErrors {
                 && origin.getCause() != null) {
             origin = origin.getCause();
         }
-        boolean isOwn = !(origin instanceof JsonProcessingException || origin instanceof CharConversionException);
+        boolean isOwn = !(origin instanceof JsonProcessingException
+                || origin instanceof CharConversionException
+                || isNumberOutOfRange(origin));
         String message = cut(pathOf(error) + reason(origin));
         var reworded = new JsonMappingException(null, message, isOwn ? cut(origin) : null);
         reworded.setStackTrace(error.getStackTrace());
@@ -74,9 +96,19 @@ final class JsonErrors {
             case InputCoercionException range -> notOfType(range.getTargetType());
             case StreamReadException malformed -> "the JSON is malformed" + at(malformed.getLocation());
             case CharConversionException _ -> "the bytes are not JSON";
-            case JsonProcessingException ofTypeOrLimit -> String.valueOf(ofTypeOrLimit.getOriginalMessage());
+            case NumberFormatException number when isNumberOutOfRange(number) -> "the number is out of range";
+            case UnresolvedForwardReference _ -> "no object has the id that is referred to";
+            case InvalidDefinitionException scalar
+            when isScalarForContainer(scalar) -> notOfType(scalar.getType().getRawClass());
+            case JsonProcessingException ofTypeOrLimit ->
+                withoutValue(String.valueOf(ofTypeOrLimit.getOriginalMessage()));
             default -> error.toString();
         };
+    }
+
+    private static String withoutValue(String message) {
+        int start = message.indexOf(NO_CONSTRUCTOR);
+        return start < 0 ? message : message.substring(0, start + NO_CONSTRUCTOR.length());
     }
 
     static String notOfType(Class<?> type) {
@@ -97,7 +129,7 @@ final class JsonErrors {
     }
 
     private static String nameOf(JsonMappingException.Reference step) {
-        if (step.getFrom() instanceof Map) {
+        if (step.getFrom() instanceof Map || Map.Entry.class.equals(step.getFrom())) {
             return "*";
         }
         return step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName();

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -171,7 +173,16 @@ final class JsonSerdeTest {
             Map<String, Integer> scores,
             Map<Integer, String> notes,
             Event event,
-            List<Long> list) {}
+            List<Long> list,
+            int[] array,
+            BigDecimal amount,
+            Map.Entry<String, Integer> entry,
+            Linked linked) {}
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+    static final class Linked {
+        public String id;
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
@@ -187,6 +198,10 @@ final class JsonSerdeTest {
             {'event':{'@type':'x4711'}}     | field event: the value has no known type id
             {'list':[1,'x4711']}            | field list.1: the value is not of type Long
             {'list':'x4711'}                | field list: the value is not of type ArrayList
+            {'array':'x4711'}               | field array: the value is not of type int[]
+            {'amount':4711e99999999999}     | field amount: the number is out of range
+            {'entry':{'x4711':'many'}}      | field entry.*: the value is not of type Integer
+            {'linked':'x4711'}              | field linked: no object has the id
             'x4711'                         | the value is not of type Person
             {'age':1} x4711                 | the JSON is malformed
             x4711                           | the JSON is malformed
