@@ -218,8 +218,8 @@ public class StreamsConfig extends AbstractConfig {
      *
      * <ul>
      *   <li>A task skips only failing steps, and warns, if it has a custom store without a changelog.
-     *   <li>A store that is loaded from its source topic must leave the record out in a restore too. A table notes 16 runs of skipped
-     *       records per partition for that, until they are replayed. Beyond those, and in a read-only store, only the failing step is skipped.
+     *   <li>A store that is loaded from its source topic keeps a record that fails behind it, if your own processor writes that store. So
+     *       only the failing step is skipped. The task's other inputs are not affected.
      *   <li>A rewind would lose a punctuation that was scheduled outside {@code init}, so a task that has one also
      *       skips only failing steps, and warns. The exception is a processor whose {@code init} scans a store: it is
      *       expected to schedule such punctuations again, and the task warns if it schedules none of them.

@@ -2,7 +2,6 @@ package io.streamwright.task;
 
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.SkipScope;
-import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
@@ -44,16 +43,13 @@ record SkipLimits(TaskDefinition definition, SkipScope wanted) {
         return ofTask() == SkipScope.RECORD && !hasOtherSteps(keeper);
     }
 
-    /** Returns when a task may undo a record of the source topic from which a processor restores its store. */
-    SkipRecorder.Undo undoOf(String keeper) {
-        if (undoesRowsOf(keeper)) {
-            return SkipRecorder.Undo.ALWAYS;
-        }
-        boolean isTable = definition.subTopology().nodes().stream()
-                .anyMatch(node -> node instanceof ProcessorNode processor
-                        && processor.name().equals(keeper)
-                        && processor.work().isBuiltIn());
-        return isTable ? SkipRecorder.Undo.IF_NOTED : SkipRecorder.Undo.NEVER;
+    /** Returns whether a task may undo such a record. A table of the DSL has no other effect than its row, which a restore leaves out by its offset. */
+    boolean mayUndoRowsOf(String keeper) {
+        return undoesRowsOf(keeper)
+                || definition.subTopology().nodes().stream()
+                        .anyMatch(node -> node instanceof ProcessorNode processor
+                                && processor.name().equals(keeper)
+                                && processor.work().isBuiltIn());
     }
 
     private boolean hasOtherSteps(String keeper) {

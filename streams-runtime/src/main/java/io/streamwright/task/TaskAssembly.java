@@ -86,7 +86,8 @@ public record TaskAssembly(
             var limits = new SkipLimits(definition, settings.skipScope());
             definition
                     .restoredThrough()
-                    .forEach((store, keeper) -> features.recordSkips(store, keeper, limits.undoOf(keeper), faults));
+                    .forEach((store, keeper) ->
+                            features.recordSkips(store, keeper, limits.mayUndoRowsOf(keeper), faults));
             context.work().connect(instance.work(), features::post, features::catchUpOf);
             var task = new Task(
                     settings,

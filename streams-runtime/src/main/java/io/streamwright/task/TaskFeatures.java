@@ -86,12 +86,18 @@ final class TaskFeatures implements TaskAccess {
         }
     }
 
-    void recordSkips(String store, String keeper, SkipRecorder.Undo undo, RecordFaults faults) {
+    void recordSkips(String store, String keeper, boolean undoesRows, RecordFaults faults) {
         for (InputQueue queue : intake.inputs().queues().all()) {
             if (context.stores().isRestoredFrom(store, queue.partition())) {
                 queue.replaceSource(intake.offsets()
                         .add(new SkipRecorder(
-                                store, keeper, undo, queue, intake.inputs().startOffsets(), context, faults)));
+                                store,
+                                keeper,
+                                undoesRows,
+                                queue,
+                                intake.inputs().startOffsets(),
+                                context,
+                                faults)));
             }
         }
     }

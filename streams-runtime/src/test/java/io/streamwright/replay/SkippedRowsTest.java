@@ -28,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -212,6 +214,31 @@ final class SkippedRowsTest {
             replay();
 
             assertThat(run()).isEqualTo(206);
+        }
+    }
+
+    /** The offsets of a partition have room for 16 skips, so each start restores the older ones as rows. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreFromTheSourceTopicBringsSkippedRowsBack_totalFollowsTheirNextUpdates(
+            boolean isReplayed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws Exception {
+        settings.putAll(Map.of("topology.optimization", "all", "statestore.cache.max.bytes", "0"));
+        Function<List<String>, String[]> ofEachKey = values -> IntStream.range(0, 20)
+                .boxed()
+                .flatMap(key -> values.stream().flatMap(value -> Stream.of("k" + key, value)))
+                .toArray(String[]::new);
+        try (var _ = open(directory)) {
+            breakFor100("selector");
+            assertThat(run(ofEachKey.apply(List.of("1", "100")))).isEqualTo(20);
+            fails = (any, value) -> false;
+            settings.put("state.dir", directory.resolve("another disk").toString());
+
+            if (isReplayed) {
+                replay();
+                assertThat(run()).isEqualTo(2_000);
+            }
+
+            assertThat(run(ofEachKey.apply(List.of("5")))).isEqualTo(100);
         }
     }
 

@@ -428,15 +428,11 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     }
 
     @Test
-    void recordsSkippedWholeBehindATableWithoutChangelog_stayOutWhileTheyCanBeNoted() {
+    void recordSkippedWholeBehindATableWithoutChangelog_staysOut() {
         scope = StreamsConfig.ERRORS_SKIP_SCOPE_RECORD;
         try (TopologyTestDriver driver = start(tableBeforeAFailingStep(optimizing()))) {
-            for (int index = 0; index < 16; index++) {
-                addRow(driver, "k" + index, "1");
-                pipe(driver, topic, "k" + index, Step.PROCESSOR.name());
-            }
-            addRow(driver, "good", "1");
-            addRow(driver, "beyond", Step.PROCESSOR.name());
+            addRow(driver, "a", "1");
+            pipe(driver, topic, "a", Step.PROCESSOR.name());
 
             assertRestoredDespite(0, driver);
         }

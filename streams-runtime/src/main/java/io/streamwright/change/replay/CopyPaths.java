@@ -117,7 +117,7 @@ public final class CopyPaths {
         return node(name) instanceof ProcessorNode processor
                 && processor.work() instanceof ProcessorNode.FixedKey work
                 && work.isBuiltIn()
-                && work.supplier().get() instanceof ValueStep<?, ?, ?> step
+                && work.unwrapped().get() instanceof ValueStep<?, ?, ?> step
                 && step.forwardsEachRecord();
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The skipped updates that the aggregations of tables lack, as far as one task has skipped them.
@@ -138,6 +139,11 @@ public final class LackedUpdates implements TransactionalState {
         List<TableOperator> lacking = new ArrayList<>();
         unsentAt(at).forEach(update -> lacking.add(update.aggregation()));
         unsent.remove(at);
+        TopicPartition input = at.source();
+        byte[] key = at.sourceRawKey();
+        if (!at.isDerived() && !facts.hasEffects() && input != null && key != null) {
+            senders.forEach(sender -> sender.leftOut(input, key));
+        }
         for (UnappliedUpdates receiver : receiversAt(at)) {
             TableOperator aggregation = receiver.aggregation();
             if ((!facts.hasEffects() || at.processorNodeId().equals(aggregation.node()))

@@ -12,6 +12,7 @@ import io.streamwright.change.fill.SentRows;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
+import io.streamwright.store.RowEdits;
 import io.streamwright.store.SkipStores;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.FaultContext;
@@ -27,12 +28,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +151,30 @@ final class UnsentUpdates {
             }
         });
         byRows.asMap().forEach((before, ends) -> repair(cause, Map.of(), before.get(), ends, List.of()));
+    }
+
+    /**
+     * Notes what the aggregations have of a record's key, if the record was left out of a table that is loaded from its source topic. A restore can
+     * then give the key another row, since compaction removes the earlier one, and old skips are forgotten.
+     */
+    void leftOut(TopicPartition input, byte[] keyBytes) {
+        grouping.storeByEntry().values().stream()
+                .filter(store -> task.context().stores().isRestoredFrom(store, input))
+                .findAny()
+                .ifPresent(store -> {
+                    var key = new AtomicReference<@Nullable Object>();
+                    var _ = nodes.attempt(
+                            grouping.sender(), () -> key.set(RowEdits.keyIn(store(store), keyBytes.clone())));
+                    Optional.ofNullable(key.get()).ifPresent(this::noteRowsOf); // a key that cannot be read has no row
+                });
+    }
+
+    private void noteRowsOf(Object key) {
+        Set<TableOperator> noted = notesOf(key).keySet();
+        byte[] rows = encode(store -> forwardedBy(store, key));
+        receiversOf(key).stream()
+                .filter(aggregation -> !noted.contains(aggregation))
+                .forEach(aggregation -> notes.put(keyOf(idOf(key), aggregation), rows));
     }
 
     private Map<TableOperator, byte[]> notesOf(Object key) {
@@ -266,13 +293,18 @@ final class UnsentUpdates {
     }
 
     private byte[] rowsBefore(Object key, String updated, Change<?> change) {
+        return encode(store -> store.equals(updated) ? change.oldValue() : forwardedBy(store, key));
+    }
+
+    private @Nullable Object forwardedBy(String store, Object key) {
+        return read(context -> grouping.rows().forwardedBy(context, store, key));
+    }
+
+    private byte[] encode(Function<String, @Nullable Object> valueByStore) {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         for (String store : grouping.storeByEntry().values()) {
-            Object value = store.equals(updated)
-                    ? change.oldValue()
-                    : read(context -> grouping.rows().forwardedBy(context, store, key));
             FieldBytes.writeText(out, store);
-            FieldBytes.write(out, SkipStores.bytesIn(store(store), value));
+            FieldBytes.write(out, SkipStores.bytesIn(store(store), valueByStore.apply(store)));
         }
         return out.toByteArray();
     }

@@ -26,7 +26,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
 
     private final String store;
     private final String keeper;
-    private final Undo undo;
+    private final boolean undoesRows;
     private final InputQueue queue;
     private final StartOffsets starts;
     private final InputSource source;
@@ -38,31 +38,23 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     private long offset;
     private boolean hasWarned;
 
-    /** When a skip may undo a record of the topic. A restore must then leave it out too. */
-    public enum Undo {
-        /** The record fails in a restore as well. */
-        ALWAYS,
-        /** It may have failed behind the store, so only its noted offset tells a restore to leave it out. */
-        IF_NOTED,
-        NEVER
-    }
-
     /**
      * Wraps the source of a queue.
      *
      * @param keeper the processor that writes the store
+     * @param undoesRows whether a restore leaves out all of a skipped record, so that the task may do the same
      */
     public SkipRecorder(
             String store,
             String keeper,
-            Undo undo,
+            boolean undoesRows,
             InputQueue queue,
             StartOffsets starts,
             TaskContext context,
             RecordFaults faults) {
         this.store = store;
         this.keeper = keeper;
-        this.undo = undo;
+        this.undoesRows = undoesRows;
         this.queue = queue;
         this.starts = starts;
         this.source = queue.source();
@@ -126,7 +118,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     private void deliver(InputSource to, Record<@Nullable Object, @Nullable Object> record) {
-        if (undo == Undo.NEVER || (undo == Undo.IF_NOTED && !skipped.hasRoom())) {
+        if (!undoesRows) {
             faults.skipOnlyStepsOfUnit();
         }
         to.process(record);

@@ -140,11 +140,6 @@ public final class SkippedOffsets {
         limitRuns();
     }
 
-    /** Returns whether another skip can be noted without forgetting an earlier one. */
-    boolean hasRoom() {
-        return runs.size() < MAX_RUNS;
-    }
-
     private void limitRuns() {
         if (runs.size() > MAX_RUNS) {
             forgetThrough(Objects.requireNonNull(runs.pollFirstEntry()).getValue());
