@@ -68,7 +68,9 @@ record Restore(
         Rewind rewind = command == RepairMark.Command.RESCALE ? Rewind.NOTHING : plan.rewind();
         Map<TopicPartition, OffsetAndMetadata> offsets =
                 new HashMap<>(Maps.transformValues(plan.inputOffsets, OffsetAndMetadata::new));
-        Map<TopicPartition, OffsetAndMetadata> present = plan.inventory.inputOffsetsWithoutTime();
+        SparedKeys spared = SparedKeys.in(plan.inventory.offsets().values());
+        Map<TopicPartition, OffsetAndMetadata> present =
+                Maps.transformValues(plan.inventory.inputOffsetsWithoutTime(), spared::putInto);
         created.tryIntermediateTopics();
         repair.tryOffsets(first, membership, offsets.keySet());
 
@@ -104,7 +106,12 @@ record Restore(
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
 
-            repair.finish(writer, membership, rewind, outputs.addTo(deployment()), offsets);
+            repair.finish(
+                    writer,
+                    membership,
+                    rewind,
+                    outputs.addTo(deployment()),
+                    Maps.transformValues(offsets, spared::putInto));
         }
     }
 
@@ -157,32 +164,18 @@ record Restore(
                     isOfSink ? FormerTopic::headersOfCopy : LogRecord::headers,
                     writer);
             if (isKept) {
-                offsets.put(partition, withSparedKeys(saved.committed(), partition));
+                offsets.put(partition, saved.committed());
             } else if (topic.role() != Role.CHANGELOG) {
                 String metadata = isOfSink
                         ? metadataOfSink(
                                 FormerTopic.afterRestore(topic.id(), saved.committed(), saved.endOffset(), copiedBelow))
                         : adapted(saved.committed().metadata(), new TopicPartition(topic.name(), number));
-                var restored = new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata);
-                offsets.put(partition, withSparedKeys(restored, partition));
+                offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
             }
         }
         if (topic.role() != Role.INPUT && !isKept) {
             progress.accept("wrote " + topic.describeRecords() + " to " + plan.newName(topic.name()));
         }
-    }
-
-    private OffsetAndMetadata withSparedKeys(OffsetAndMetadata restored, TopicPartition input) {
-        OffsetAndMetadata present = plan.inventory.offsets().get(input);
-        CommittedTime saved = CommittedTime.decode(restored.metadata());
-        // An offset without values shares them with all others.
-        OffsetValues values = saved.saved().equals(CommittedTime.NONE.saved()) ? new OffsetValues() : saved.saved();
-        boolean hasChanged = SparedKeys.carryOver(
-                CommittedTime.decode(present == null ? "" : present.metadata()).saved(), values);
-        return hasChanged
-                ? new OffsetAndMetadata(
-                        restored.offset(), new CommittedTime(saved.partitionTime(), saved.closings(), values).encode())
-                : restored;
     }
 
     /** Returns the offset behind the last record. */

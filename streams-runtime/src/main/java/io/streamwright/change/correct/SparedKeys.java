@@ -1,10 +1,14 @@
 package io.streamwright.change.correct;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.control.RepairMark;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
  * The keys that had no former result, although their former rows would give them one with a row that another store has got since. They commit with
@@ -22,26 +26,47 @@ public final class SparedKeys {
     private final Set<Long> hashes = new LinkedHashSet<>();
     private boolean isIncomplete;
 
-    /**
-     * Gives the offsets of a savepoint the spared keys of the present ones, in place of their own. A restore keeps the corrections that are owed
-     * now, and the keys that were spared at the savepoint may have got results since. Returns whether either had any.
-     */
-    public static boolean carryOver(OffsetValues present, OffsetValues restored) {
-        boolean hadAny = restored.remove(INCOMPLETE) != null;
-        for (int index = 0; index < MAX_KEYS; index++) {
-            hadAny |= restored.remove(KEY + index) != null;
+    /** Returns the spared keys of all tasks, since a rescale moves them. */
+    public static SparedKeys in(Collection<OffsetAndMetadata> offsets) {
+        var all = new SparedKeys();
+        for (OffsetAndMetadata offset : offsets) {
+            var ofTask = new SparedKeys();
+            ofTask.restore(CommittedTime.decode(RepairMark.removeFrom(offset.metadata()))
+                    .saved());
+            ofTask.hashes.forEach(all::add);
+            all.isIncomplete |= ofTask.isIncomplete;
         }
-        var keys = new SparedKeys();
-        keys.restore(present);
-        keys.save(restored);
-        return hadAny || keys.isIncomplete || !keys.hashes.isEmpty();
+        return all;
+    }
+
+    /**
+     * Returns an offset with these keys in place of its own. A restore keeps the corrections that are owed now, and the keys that were spared at
+     * the savepoint may have got results since.
+     */
+    public OffsetAndMetadata putInto(OffsetAndMetadata offset) {
+        CommittedTime time = CommittedTime.decode(offset.metadata());
+        // An offset without values shares them with all others.
+        OffsetValues values = time.saved().equals(CommittedTime.NONE.saved()) ? new OffsetValues() : time.saved();
+        boolean hadAny = values.remove(INCOMPLETE) != null;
+        for (int index = 0; index < MAX_KEYS; index++) {
+            hadAny |= values.remove(KEY + index) != null;
+        }
+        save(values);
+        return hadAny || isIncomplete || !hashes.isEmpty()
+                ? new OffsetAndMetadata(
+                        offset.offset(), new CommittedTime(time.partitionTime(), time.closings(), values).encode())
+                : offset;
     }
 
     void add(String output, byte[] key) {
+        add(hashOf(output, key));
+    }
+
+    private void add(long hash) {
         if (hashes.size() < MAX_KEYS) {
-            hashes.add(hashOf(output, key));
+            hashes.add(hash);
         } else {
-            isIncomplete |= !contains(output, key);
+            isIncomplete |= !hashes.contains(hash);
         }
     }
 

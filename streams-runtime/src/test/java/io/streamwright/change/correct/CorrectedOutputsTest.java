@@ -1,7 +1,6 @@
 package io.streamwright.change.correct;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.Maps;
 import io.streamwright.KeyValue;
@@ -54,7 +53,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -259,22 +257,8 @@ final class CorrectedOutputsTest extends OutputsFixture {
     @Test
     void restoreIsKilledAtEachChange_repeatKeepsTheCorrections() {
         Savepoint backup = backupWithoutSecondOrder(ORDERS);
-        var changesLeft = new AtomicInteger();
-        var log = new RestrictedLog();
-        log.beforeEachChange = () -> {
-            if (changesLeft.decrementAndGet() < 0) {
-                throw new CancellationException();
-            }
-        };
-        app.wrapTools(log::around);
 
-        int attempts = 0;
-        Throwable failure;
-        do {
-            changesLeft.set(attempts++);
-            failure = catchThrowable(() -> restore(backup));
-        } while (failure instanceof CancellationException);
-        assertThat(failure).isNull();
+        int attempts = restoreWithAKillAtEachChange(backup);
         run(ORDERS);
 
         assertThat(attempts).isGreaterThan(4);

@@ -1,6 +1,7 @@
 package io.streamwright.change.correct;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
@@ -11,6 +12,7 @@ import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.SimulatedImage;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.runtime.AppHarness;
@@ -28,6 +30,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +84,27 @@ public abstract class OutputsFixture {
 
     protected void restore(Savepoint savepoint, RestoreOptions options) {
         note(app.savepoints().restore(savepoint, options));
+    }
+
+    /** Returns the number of attempts. */
+    protected int restoreWithAKillAtEachChange(Savepoint backup) {
+        var changesLeft = new AtomicInteger();
+        var log = new RestrictedLog();
+        log.beforeEachChange = () -> {
+            if (changesLeft.decrementAndGet() < 0) {
+                throw new CancellationException();
+            }
+        };
+        app.wrapTools(log::around);
+
+        int attempts = 0;
+        Throwable failure;
+        do {
+            changesLeft.set(attempts++);
+            failure = catchThrowable(() -> restore(backup));
+        } while (failure instanceof CancellationException);
+        assertThat(failure).isNull();
+        return attempts;
     }
 
     protected void note(List<String> lines) {

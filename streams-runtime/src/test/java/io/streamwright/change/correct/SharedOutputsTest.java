@@ -203,8 +203,9 @@ final class SharedOutputsTest extends OutputsFixture {
         assertExactly("{a=3, d=3}");
     }
 
-    @Test
-    void sparedKeyMeetsASecondRestore_rowOfAnotherProducerStays() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sparedKeyMeetsASecondRestore_rowOfAnotherProducerStays(boolean isInterrupted) {
         View joined = (orders, others) -> to(orders.join(others, Long::sum));
         write("others", "a=1", "d=1");
         run(joined, "a=1", "d=1");
@@ -218,7 +219,11 @@ final class SharedOutputsTest extends OutputsFixture {
         assertThat(isCorrected()).isFalse();
         assertThat(table()).containsEntry("c0", 99L);
 
-        restore(backup);
+        if (isInterrupted) {
+            assertThat(restoreWithAKillAtEachChange(backup)).isGreaterThan(4);
+        } else {
+            restore(backup);
+        }
         correct(joined);
 
         assertExactly("{a=3, c0=99, d=3}");
