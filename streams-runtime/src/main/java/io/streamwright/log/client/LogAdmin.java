@@ -60,8 +60,8 @@ public interface LogAdmin extends LogTopics {
     void forgetStaleBrokers();
 
     /**
-     * Finds out whether a partition does have an offset that a reader has reported as out of range, as a former leader does with its
-     * successor's records.
+     * Finds out whether a partition may have an offset that a reader has reported as out of range, as a former leader does with its
+     * successor's records. That includes the case that too few brokers respond to tell.
      *
      * @param calls runs the blocking requests
      */

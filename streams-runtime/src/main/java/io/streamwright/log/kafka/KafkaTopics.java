@@ -41,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -152,21 +153,28 @@ record KafkaTopics(
     @Override
     public void forgetStaleBrokers() {
         contact.ensure();
-        StaleBrokers.forget(requests, clock);
+        var _ = StaleBrokers.forget(requests, clock);
     }
 
     @Override
     public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
         return BoundedLookup.send(calls, () -> {
-            forgetStaleBrokers();
-            Set<TopicPartition> one = Set.of(partition);
-            boolean isInRange = offset <= getOnlyElement(endOffsets(one).values())
-                    && offset >= getOnlyElement(startOffsets(one).values());
-            if (isInRange) {
+            contact.ensure();
+            // A stale start offset is still a lower bound. The end is asked twice, since the leader can move during the
+            // check.
+            boolean isLost =
+                    offset < getOnlyElement(startOffsets(Set.of(partition)).values())
+                            || IntStream.range(0, 2).allMatch(_ -> endsBelow(partition, offset));
+            if (!isLost) {
                 Pause.forMs(FORMER_LEADER_BACKOFF_MS);
             }
-            return isInRange;
+            return !isLost;
         });
+    }
+
+    private boolean endsBelow(TopicPartition partition, long offset) {
+        return StaleBrokers.forget(requests, clock)
+                && getOnlyElement(endOffsets(Set.of(partition)).values()) < offset;
     }
 
     @Override

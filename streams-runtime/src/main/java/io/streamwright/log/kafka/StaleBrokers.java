@@ -59,8 +59,12 @@ final class StaleBrokers {
         this.clock = clock;
     }
 
-    /** Checks the brokers of a client, or of each client of a pool. A client that the application has wrapped stays as it is. */
-    static void forget(AdminRequests requests, Clock clock) {
+    /**
+     * Checks the brokers of a client, or of each client of a pool. A client that the application has wrapped stays as it is.
+     *
+     * @return false if no majority has responded
+     */
+    static boolean forget(AdminRequests requests, Clock clock) {
         try {
             List<CompletableFuture<Boolean>> checks = new ArrayList<>();
             for (Admin admin : AdminPool.clientsOf(requests.admin())) {
@@ -70,10 +74,12 @@ final class StaleBrokers {
             }
             if (!checks.stream().allMatch(KafkaFailures::await)) {
                 LOG.warn("most brokers do not respond, so it is unknown whether the others have current offsets");
+                return false;
             }
         } catch (ReflectiveOperationException | InaccessibleObjectException | LinkageError unsupported) {
             LOG.debug("the admin client of this kafka-clients cannot be made to forget brokers", unsupported);
         }
+        return true;
     }
 
     private CompletableFuture<Boolean> askAll(int timeoutMs) throws ReflectiveOperationException {

@@ -72,6 +72,17 @@ final class StaleBrokersTest {
     }
 
     @Test
+    void offsetIsOutOfRangeAndOnlyOneBrokerResponds_isNotBelieved() throws IOException {
+        successor.close();
+        third.close();
+
+        try (EngineLog hasty = LogProviders.open(former.address(), Map.of("request.timeout.ms", "500"))) {
+            assertThat(hasty.topics().refutesOutOfRange(PARTITION, 20, directExecutor()))
+                    .isCompletedWithValue(true);
+        }
+    }
+
+    @Test
     void anotherBrokerIsDown_leaderIsStillAsked() throws IOException {
         third.close();
 
