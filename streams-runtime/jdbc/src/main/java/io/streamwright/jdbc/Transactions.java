@@ -61,8 +61,10 @@ final class Transactions {
                 loan.ended();
                 return result;
             } catch (SQLException e) {
-                if (SqlErrors.kindOf(e) == SqlErrors.Kind.READ_ONLY) {
-                    loan.forbidReuse(); // or a pool would keep its connections to the former primary
+                // A pool would keep its connections to a former primary, and those that a driver has reconnected badly.
+                SqlErrors.Kind kind = SqlErrors.kindOf(e);
+                if (kind == SqlErrors.Kind.READ_ONLY || kind == SqlErrors.Kind.CONNECTION_LOST) {
+                    loan.forbidReuse();
                 }
                 throw e;
             }

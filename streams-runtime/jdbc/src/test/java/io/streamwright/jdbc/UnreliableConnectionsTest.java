@@ -97,6 +97,21 @@ final class UnreliableConnectionsTest {
         assertThat(rows()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void driverReportsAnUnknownErrorAndRollsBack_nextTransactionHasAnotherConnection(Product product) throws Exception {
+        var sink = insert(pooled(product));
+        var writer = sink.open(PARTITION);
+        Connection first = physicalConnection();
+        var _ = driver.failAfter("executeBatch");
+
+        assertThatThrownBy(() -> write(writer, 1, 2)).isInstanceOf(ApplicationRecoverableTransactionException.class);
+
+        assertThat(first.isClosed()).isTrue();
+        write(sink.open(PARTITION), 1, 2);
+        assertThat(rows()).containsExactlyInAnyOrder("1", "2");
+    }
+
     @Test
     void driverReplaysABatchOnAReplicaThatLags_nothingCommits() throws Exception {
         var sink = insert(replaying());
