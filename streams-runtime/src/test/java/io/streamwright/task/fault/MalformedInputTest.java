@@ -127,10 +127,10 @@ final class MalformedInputTest {
                 .hasMessageContainingAll(
                         "MalformedInputTest$Dated",
                         "topic=in partition=0 offset=0",
-                        "'oops'",
+                        "malformed at line 1, column 1",
                         "deserialization.exception.handler",
                         "errors.dead.letter.queue.topic.name")
-                .hasMessageNotContainingAny("Lambda", "REDACTED");
+                .hasMessageNotContainingAny("Lambda", "REDACTED", "oops");
     }
 
     @Test
