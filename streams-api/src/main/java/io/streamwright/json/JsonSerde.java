@@ -1,5 +1,8 @@
 package io.streamwright.json;
 
+import io.streamwright.topology.InputDeserializer;
+import com.google.common.base.Suppliers;
+import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -37,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  * on the class path. With {@code jackson-datatype-jsr310} it writes dates in ISO-8601. It rejects a value that would
  * change on its way into a number or boolean: for a {@code long}, 12.0 and "12" are 12, and 12.99 and "" are errors.
  *
- * <p>Read input with {@link #strict}. The constructors accept absent and null fields, which become null, 0 or false, so
- * that stored values stay readable when their class gains a field.
+ * <p>It also rejects input that has null or nothing for a primitive field, unless the field's initializer or {@code
+ * JsonInclude(NON_DEFAULT)} gives it a default. Declare an optional number as a {@code Long}. In stores and internal topics, such a field becomes
+ * 0 or false, so that stored values stay readable when their class gains a field. {@link #strict} demands all other fields too.
  *
  * <p>A type that Jackson cannot handle, for example for lack of a module, causes an {@link UnusableSerdeException}. An error names the
  * field, but does not quote the value.
@@ -63,6 +67,9 @@ import org.jspecify.annotations.Nullable;
  */
 public class JsonSerde<T> implements Serde<T> {
     private static final ObjectMapper DEFAULT_MAPPER = newMapper();
+    private static final ObjectMapper INPUT_MAPPER = DEFAULT_MAPPER.copy()
+            .registerModule(new SimpleModule("given-primitives").setDeserializerModifier(new GivenPrimitives()))
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
     private static final ObjectMapper STRICT_MAPPER = newMapper()
             .registerModule(new SimpleModule("required-fields").setDeserializerModifier(new RequiredFields()))
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
@@ -75,6 +82,7 @@ public class JsonSerde<T> implements Serde<T> {
     private final boolean acceptsNull;
     private final Class<?> rawType;
     private final ObjectReader reader;
+    private final Supplier<ObjectReader> inputReader;
     private final Function<Class<?>, ObjectWriter> writers;
     private final StreamReadConstraints limits;
     private final @Nullable Consumer<ObjectNode> migration;
@@ -103,6 +111,7 @@ public class JsonSerde<T> implements Serde<T> {
         this.acceptsNull = acceptsNull;
         this.rawType = Primitives.wrap(type.getRawClass());
         this.reader = mapper.readerFor(type);
+        this.inputReader = Suppliers.memoize(() -> (mapper.equals(DEFAULT_MAPPER) ? INPUT_MAPPER : mapper).readerFor(type));
         this.writers = writersOf(type, mapper);
         this.limits = mapper.getFactory().streamReadConstraints();
         this.migration = null;
@@ -112,6 +121,7 @@ public class JsonSerde<T> implements Serde<T> {
         this.acceptsNull = base.acceptsNull;
         this.rawType = base.rawType;
         this.reader = base.reader;
+        this.inputReader = base.inputReader;
         this.writers = base.writers;
         this.limits = base.limits;
         this.migration = migration;
@@ -176,7 +186,7 @@ public class JsonSerde<T> implements Serde<T> {
 
     @Override
     public Deserializer<T> deserializer() {
-        return this::deserialize;
+        return (InputDeserializer<T>) this::deserialize;
     }
 
     private byte @Nullable [] serialize(String topic, @Nullable T value) {
@@ -221,9 +231,9 @@ public class JsonSerde<T> implements Serde<T> {
         return new StreamConstraintsException("the value is nested too deeply for the thread's stack");
     }
 
-    private @Nullable T deserialize(String topic, byte @Nullable [] json) {
+    private @Nullable T deserialize(String topic, byte @Nullable [] json, boolean isInput) {
         try {
-            T value = json == null ? null : reader.readValue(migrated(json));
+            T value = json == null ? null : (isInput ? inputReader.get() : reader).readValue(migrated(json));
             if (value == null && json != null && !acceptsNull) {
                 throw new JsonErrors.Rejection(null, "the value is null");
             }

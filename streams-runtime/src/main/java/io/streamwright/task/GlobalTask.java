@@ -120,7 +120,8 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
                                 handlers,
                                 settings.skipScope() == SkipScope.RECORD,
                                 extractor,
-                                samples));
+                                samples,
+                                /* restores= */ false));
                 positions.put(store, positionsIn(required(locations, store)));
             }
         } catch (Throwable e) {

@@ -35,7 +35,7 @@ final class StoreFeeds {
                     handlers,
                     new SkipLimits(definition, settings.skipScope()).undoesRowsOf(keeper),
                     extractor,
-                    definition.samples());
+                    definition.samples(), /* restores= */ true);
             feeds.add(feed);
             var gaps = new GapFinder(definition.gaps(), context.clock());
             context.stores()

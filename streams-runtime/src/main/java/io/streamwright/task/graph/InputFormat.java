@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.topology.InputDeserializer;
 import io.streamwright.settings.Dialect;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -12,17 +13,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param part {@code key} or {@code value}
  * @param isDefault whether the deserializer comes from the configured default serde
+ * @param isInput whether it is an {@link InputDeserializer}, and reads records from outside for the first time
  * @param usesHeaders whether the deserializer must be given the record's headers
  */
-record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean usesHeaders) {
-    InputFormat(String part, Deserializer<?> deserializer, boolean isDefault) {
-        this(part, deserializer, isDefault, SerdeHeaders.reachDeserializer(deserializer));
+record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean isInput, boolean usesHeaders) {
+    InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean isInput) {
+        this(part, deserializer, isDefault, isInput && deserializer instanceof InputDeserializer, SerdeHeaders.reachDeserializer(deserializer));
     }
 
     @Nullable
     Object deserialize(String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
         if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) {
             return null;
+        }
+        if (isInput) {
+            return ((InputDeserializer<?>) deserializer).deserialize(topic, bytes, true);
         }
         return usesHeaders ? deserializer.deserialize(topic, headers, bytes) : deserializer.deserialize(topic, bytes);
     }

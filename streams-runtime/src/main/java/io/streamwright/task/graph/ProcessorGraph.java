@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.topology.TopicRef;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
@@ -56,18 +57,22 @@ public final class ProcessorGraph {
     private final Output output;
     private final RecordFaults faults;
     private final TableWrites tables;
+    private final boolean restores;
 
     /**
      * Builds the graph. Its processors are created by {@link #init}.
      *
      * @param defaultExtractor used by sources without their own extractor
+     * @param restores whether it gets only records that a task has processed before
      */
     public ProcessorGraph(
             SubTopology subTopology,
             TaskContext task,
             Output output,
             RecordFaults faults,
-            TimestampExtractor defaultExtractor) {
+            TimestampExtractor defaultExtractor,
+            boolean restores) {
+        this.restores = restores;
         this.subTopology = subTopology;
         this.task = task;
         this.output = output;
@@ -233,8 +238,8 @@ public final class ProcessorGraph {
                 node.name(),
                 task,
                 faults,
-                input("key", node.name(), node.keyDeserializer()),
-                input("value", node.name(), node.valueDeserializer()),
+                input("key", node, node.keyDeserializer()),
+                input("value", node, node.valueDeserializer()),
                 extractor,
                 TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()),
                 task.futureTimestamps(node));
@@ -265,12 +270,13 @@ public final class ProcessorGraph {
         return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
     }
 
-    private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
+    private InputFormat input(String part, SourceNode node, @Nullable Deserializer<?> given) {
+        boolean isInput = !restores && node.topics().stream().noneMatch(TopicRef::internal);
         if (given == null) {
-            return new InputFormat(part, defaultSide(node, part, Serde::deserializer), true);
+            return new InputFormat(part, defaultSide(node.name(), part, Serde::deserializer), true, isInput);
         }
         task.environment().supplyDefaults(given);
-        return new InputFormat(part, given, false);
+        return new InputFormat(part, given, false, isInput);
     }
 
     @SuppressWarnings("unchecked") // as above

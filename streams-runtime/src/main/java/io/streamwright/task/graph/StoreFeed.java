@@ -71,6 +71,7 @@ public final class StoreFeed {
      * @param part a sub-topology that contains only the source and the processor
      * @param handlers the exception handlers, whose dead letters are discarded
      * @param defaultExtractor used if the source has no timestamp extractor
+     * @param restores false for a global store, whose records no task has processed
      */
     public StoreFeed(
             String store,
@@ -79,7 +80,8 @@ public final class StoreFeed {
             RecordHandlers handlers,
             boolean skipsWholeRecords,
             TimestampExtractor defaultExtractor,
-            TopicSamples samples) {
+            TopicSamples samples,
+            boolean restores) {
         NoOutput output = new NoOutput(part.id());
         this.store = store;
         this.skipsWholeRecords = skipsWholeRecords;
@@ -88,7 +90,7 @@ public final class StoreFeed {
                         && processor.work().isBuiltIn());
         this.context = context;
         this.handlers = new FeedHandlers(handlers, output, context.environment().clock());
-        this.graph = new ProcessorGraph(part, context, output, faults(), defaultExtractor);
+        this.graph = new ProcessorGraph(part, context, output, faults(), defaultExtractor, restores);
         this.source = graph.source(part.nodes().getFirst().name());
         this.outages = new OutageCheck(samples, context.environment().clock());
     }
