@@ -152,7 +152,7 @@ final class WorkerInput implements TaskInput {
                 ScheduledTask scheduled = byInput.get(partition);
                 if (scheduled != null) {
                     Runnable confirm =
-                            scheduled.task().inputs().outOfRange(partition, offset, Truncations.isProven(e, partition));
+                            scheduled.task().inputs().outOfRange(partition, offset, Truncations.epochIn(e, partition));
                     ownership.check(scheduled.memberSince(), confirm, () -> {});
                 }
             });

@@ -1,5 +1,7 @@
 package io.streamwright.runtime;
 
+import java.util.OptionalInt;
+import java.util.Optional;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FormerLeaderTest {
     private static final TopicPartition INPUT = new TopicPartition("in", 0);
     private static final Map<TopicPartition, Long> COMMITTED = Map.of(INPUT, 2L);
+    private static final int INTACT_EPOCH = 3;
+    private static final int TRUNCATED_EPOCH = 4;
 
     private final AtomicReference<OffsetOutOfRangeException> report = new AtomicReference<>();
     private AppHarness harness;
@@ -70,14 +74,28 @@ final class FormerLeaderTest {
     }
 
     @Test
+    void formerLeaderLacksARecordOfAnEarlierEpoch_eachRecordIsProcessedOnce() throws InterruptedException {
+        report.set(divergenceIn(INTACT_EPOCH));
+
+        harness.runToEnd(copy());
+
+        assertThat(report).hasValue(null);
+        assertThat(harness.read("out")).containsExactly("a=1@0", "b=2@0");
+    }
+
+    @Test
     void partitionWasTruncatedAndHasGrownAgain_taskStops() {
-        report.set(new LogTruncationException(COMMITTED, Map.of(INPUT, new OffsetAndMetadata(1))));
+        report.set(divergenceIn(TRUNCATED_EPOCH));
 
         try (StreamsApp app = harness.app(copy(), harness.settings())) {
             app.start();
 
             assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("the records between are lost");
         }
+    }
+
+    private static LogTruncationException divergenceIn(int leaderEpoch) {
+        return new LogTruncationException(COMMITTED, Map.of(INPUT, new OffsetAndMetadata(1, Optional.of(leaderEpoch), "")));
     }
 
     private static Topology copy() {
@@ -99,7 +117,7 @@ final class FormerLeaderTest {
             return Proxies.around(
                     LogAdmin.class,
                     topics,
-                    (method, _, call) -> method.equals("refutesOutOfRange") ? completedFuture(true) : call.get());
+                    (method, arguments, call) -> method.equals("refutesOutOfRange") ? completedFuture(!arguments[2].equals(OptionalInt.of(TRUNCATED_EPOCH))) : call.get());
         }
 
         private LogReader reporting(LogReader reader) {

@@ -41,7 +41,7 @@ public interface BrokerlessTopics extends LogAdmin {
     default void forgetStaleBrokers() {}
 
     @Override
-    default CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
+    default CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
         return CompletableFuture.completedFuture(false);
     }
 

@@ -63,9 +63,10 @@ public interface LogAdmin extends LogTopics {
      * Finds out whether a partition may have an offset that a reader has reported as out of range, as a former leader does with its
      * successor's records. That includes the case that too few brokers respond to tell.
      *
+     * @param leaderEpoch that of the record before the offset, if the reader has reported that the partition diverges below it
      * @param calls runs the blocking requests
      */
-    CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls);
+    CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls);
 
     /** Returns an existing topic's overrides of the log's settings; empty if the request is refused or unsupported. */
     Optional<Map<String, String>> ownConfig(String topic);

@@ -1,5 +1,6 @@
 package io.streamwright.log.client;
 
+import java.util.OptionalInt;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -121,8 +122,8 @@ public final class PartitionLookups {
     }
 
     /** Looks up {@link LogAdmin#refutesOutOfRange}. */
-    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset) {
-        return log.topics().refutesOutOfRange(partition, offset, log.blockingCalls());
+    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch) {
+        return log.topics().refutesOutOfRange(partition, offset, leaderEpoch, log.blockingCalls());
     }
 
     /** Looks up an offset of one partition. */

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.client.Truncations;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -247,7 +248,7 @@ final class KafkaReader implements LogReader {
             return List.of();
         } catch (OffsetOutOfRangeException outOfRange) {
             deletedTopics.forget(outOfRange.partitions());
-            throw outOfRange;
+            throw Truncations.withEpochsOf(positions, outOfRange);
         } catch (TopicAuthorizationException refused) {
             // The consumer forgets these leaders. With an epoch to validate, it would not ask for them before
             // metadata.max.age.ms.

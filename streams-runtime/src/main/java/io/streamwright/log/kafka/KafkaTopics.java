@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import java.lang.reflect.InaccessibleObjectException;
 import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
@@ -157,14 +158,14 @@ record KafkaTopics(
     }
 
     @Override
-    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, Executor calls) {
+    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
         return BoundedLookup.send(calls, () -> {
             contact.ensure();
             // A stale start offset is still a lower bound. The end is asked twice, since the leader can move during the
             // check.
             boolean isLost =
                     offset < getOnlyElement(startOffsets(Set.of(partition)).values())
-                            || IntStream.range(0, 2).allMatch(_ -> endsBelow(partition, offset));
+                            || IntStream.range(0, 2).allMatch(_ -> endsBelow(partition, offset, leaderEpoch));
             if (!isLost) {
                 Pause.forMs(FORMER_LEADER_BACKOFF_MS);
             }
@@ -172,9 +173,18 @@ record KafkaTopics(
         });
     }
 
-    private boolean endsBelow(TopicPartition partition, long offset) {
-        return StaleBrokers.forget(requests, clock)
-                && getOnlyElement(endOffsets(Set.of(partition)).values()) < offset;
+    private boolean endsBelow(TopicPartition partition, long offset, OptionalInt leaderEpoch) {
+        if (!StaleBrokers.forget(requests, clock)) {
+            return false;
+        }
+        try {
+            return getOnlyElement(endOffsets(Set.of(partition)).values()) < offset
+                    || (leaderEpoch.isPresent()
+                            && EpochEnd.lookUp(admin, partition, leaderEpoch.getAsInt(), requests.timeoutMs()).orElse(offset) < offset);
+        } catch (ReflectiveOperationException | InaccessibleObjectException | LinkageError unsupported) {
+            LOG.debug("this admin client cannot check where {} diverges, so the reader's report stands", partition, unsupported);
+            return true;
+        }
     }
 
     @Override

@@ -425,7 +425,7 @@ public final class ChangelogFollower implements AutoCloseable {
         private void recoverFrom(OffsetOutOfRangeException outOfRange) {
             LOG.info("changelogs no longer have the offsets {}", outOfRange.offsetOutOfRangePartitions());
             replica.partitions().stream()
-                    .filter(partition -> Truncations.isProven(outOfRange, partition))
+                    .filter(partition -> Truncations.isReported(outOfRange, partition))
                     .forEach(verifier::truncated);
             unposition();
             gap = outOfRange;

@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import java.util.OptionalInt;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.errors.StreamsException;
@@ -180,13 +181,11 @@ public final class TaskInputs {
     /**
      * Stops reading a partition whose next offset the log no longer has.
      *
-     * @param isTruncated whether a later leader epoch has shown that, so that the offset may now be that of another record
+     * @param leaderEpoch that of the last record read, if a broker says that its log diverges, so that the offset may be that of another record
      * @return to be run once it is certain that no later owner of the task has consumed and purged the records
      */
-    public Runnable outOfRange(TopicPartition partition, long offset, boolean isTruncated) {
-        CompletableFuture<Boolean> isRefuted = isTruncated
-                ? CompletableFuture.completedFuture(false)
-                : input.lookups().refutesOutOfRange(partition, offset);
+    public Runnable outOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch) {
+        CompletableFuture<Boolean> isRefuted = input.lookups().refutesOutOfRange(partition, offset, leaderEpoch);
         var gap = new Gap(offset, isRefuted, false);
         lost.put(partition, gap);
         topicIds.outOfRange(partition);

@@ -1,5 +1,9 @@
 package io.streamwright.log.kafka;
 
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -51,7 +55,8 @@ final class ScriptedBroker implements AutoCloseable {
             ApiKeys.METADATA, 9,
             ApiKeys.FIND_COORDINATOR, 3,
             ApiKeys.OFFSET_FETCH, 7,
-            ApiKeys.LIST_OFFSETS, 5);
+            ApiKeys.LIST_OFFSETS, 5,
+ ApiKeys.OFFSET_FOR_LEADER_EPOCH, 3);
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Node node;
@@ -137,6 +142,14 @@ final class ScriptedBroker implements AutoCloseable {
                                 .setName(topic)
                                 .setPartitions(List.of(
                                         new ListOffsetsPartitionResponse().setOffset(isLatest ? now.offset : 0)))));
+            }
+            case OffsetsForLeaderEpochRequest ofEpoch -> {
+                // Epoch N ends at offset N, as far as the log goes.
+                int epoch = ofEpoch.data().topics().find(topic).partitions().getFirst().leaderEpoch();
+                var response = new OffsetForLeaderEpochResponseData();
+                response.topics().add(new OffsetForLeaderTopicResult().setTopic(topic)
+                        .setPartitions(List.of(new EpochEndOffset().setLeaderEpoch(epoch).setEndOffset(Math.min(epoch, now.offset)))));
+                yield response;
             }
             default -> throw new IllegalArgumentException("unexpected request " + request);
         };

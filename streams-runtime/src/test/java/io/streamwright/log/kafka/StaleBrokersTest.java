@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import java.util.OptionalInt;
 import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,10 +66,18 @@ final class StaleBrokersTest {
     void offsetIsOutOfRange_isRefutedOnlyIfTheSuccessorHasIt() {
         moveOnTo(20);
 
-        assertThat(log.topics().refutesOutOfRange(PARTITION, 20, directExecutor()))
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 20, OptionalInt.empty(), directExecutor()))
                 .isCompletedWithValue(true);
-        assertThat(log.topics().refutesOutOfRange(PARTITION, 21, directExecutor()))
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 21, OptionalInt.empty(), directExecutor()))
                 .isCompletedWithValue(false);
+    }
+
+    @Test
+    void partitionDiverges_isRefutedOnlyIfTheSuccessorHasTheRecordsOfThatEpoch() {
+        moveOnTo(20);
+
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(15), directExecutor())).isCompletedWithValue(true);
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(14), directExecutor())).isCompletedWithValue(false);
     }
 
     @Test
@@ -77,7 +86,7 @@ final class StaleBrokersTest {
         third.close();
 
         try (EngineLog hasty = LogProviders.open(former.address(), Map.of("request.timeout.ms", "500"))) {
-            assertThat(hasty.topics().refutesOutOfRange(PARTITION, 20, directExecutor()))
+            assertThat(hasty.topics().refutesOutOfRange(PARTITION, 20, OptionalInt.empty(), directExecutor()))
                     .isCompletedWithValue(true);
         }
     }

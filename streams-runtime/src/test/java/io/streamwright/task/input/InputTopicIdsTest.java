@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ final class InputTopicIdsTest {
     void rewindComesBetweenAnOutOfRangeErrorAndItsReset_nextFetchFromTheNewTopicIsRefused() {
         fetch(0, 10);
         recreate();
-        inputs.outOfRange(INPUT, 10, /* isTruncated= */ false);
+        inputs.outOfRange(INPUT, 10, OptionalInt.empty());
 
         inputs.rewind(queue, 5, -1);
         fetch(5, 30);
@@ -83,7 +84,7 @@ final class InputTopicIdsTest {
         inputs.skipGaps();
 
         recreate();
-        inputs.outOfRange(INPUT, 10, /* isTruncated= */ false);
+        inputs.outOfRange(INPUT, 10, OptionalInt.empty());
         fetch(10, 30);
 
         assertThatThrownBy(inputs::skipGaps).hasMessageContaining("deleted and recreated");
