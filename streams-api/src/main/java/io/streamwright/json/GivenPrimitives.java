@@ -1,7 +1,5 @@
 package io.streamwright.json;
 
-import com.fasterxml.jackson.databind.util.NameTransformer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -10,12 +8,14 @@ import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.util.NameTransformer;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.base.Defaults;
 import java.io.IOException;
@@ -88,8 +88,10 @@ final class GivenPrimitives extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
                 throws JsonMappingException {
-            JsonDeserializer<?> standard = context.handleSecondaryContextualization(_delegatee, property, context.constructType(type));
-            return new Primitive(standard, type, property != null && omitsDefaults(inclusionOf(property, context.getConfig())));
+            JsonDeserializer<?> standard =
+                    context.handleSecondaryContextualization(_delegatee, property, context.constructType(type));
+            return new Primitive(
+                    standard, type, property != null && omitsDefaults(inclusionOf(property, context.getConfig())));
         }
 
         private static JsonInclude.Value inclusionOf(BeanProperty property, DeserializationConfig config) {
@@ -154,8 +156,11 @@ final class GivenPrimitives extends BeanDeserializerModifier {
             }
             object.writeEndObject();
             Object value = super.deserialize(object.asParserOnFirstToken(), context);
-            absent.entrySet().removeIf(field -> bean.findProperty(field.getKey()) == null // it is only written
-                    || !Objects.equals(field.getValue().getValue(value), Defaults.defaultValue(field.getValue().getRawType())));
+            absent.entrySet()
+                    .removeIf(field -> bean.findProperty(field.getKey()) == null // it is only written
+                            || !Objects.equals(
+                                    field.getValue().getValue(value),
+                                    Defaults.defaultValue(field.getValue().getRawType())));
             if (!absent.isEmpty()) {
                 throw missing(parser, String.join(", ", absent.keySet()));
             }

@@ -1,8 +1,5 @@
 package io.streamwright.json;
 
-import io.streamwright.topology.InputDeserializer;
-import com.google.common.base.Suppliers;
-import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,14 +16,17 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Primitives;
 import io.streamwright.errors.UnusableSerdeException;
+import io.streamwright.topology.InputDeserializer;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -67,7 +67,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class JsonSerde<T> implements Serde<T> {
     private static final ObjectMapper DEFAULT_MAPPER = newMapper();
-    private static final ObjectMapper INPUT_MAPPER = DEFAULT_MAPPER.copy()
+    private static final ObjectMapper INPUT_MAPPER = DEFAULT_MAPPER
+            .copy()
             .registerModule(new SimpleModule("given-primitives").setDeserializerModifier(new GivenPrimitives()))
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
     private static final ObjectMapper STRICT_MAPPER = newMapper()
@@ -111,7 +112,8 @@ public class JsonSerde<T> implements Serde<T> {
         this.acceptsNull = acceptsNull;
         this.rawType = Primitives.wrap(type.getRawClass());
         this.reader = mapper.readerFor(type);
-        this.inputReader = Suppliers.memoize(() -> (mapper.equals(DEFAULT_MAPPER) ? INPUT_MAPPER : mapper).readerFor(type));
+        this.inputReader =
+                Suppliers.memoize(() -> (mapper.equals(DEFAULT_MAPPER) ? INPUT_MAPPER : mapper).readerFor(type));
         this.writers = writersOf(type, mapper);
         this.limits = mapper.getFactory().streamReadConstraints();
         this.migration = null;

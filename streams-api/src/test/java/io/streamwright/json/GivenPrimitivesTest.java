@@ -30,7 +30,9 @@ final class GivenPrimitivesTest {
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     record Sparse(long cents, boolean paid) {}
 
-    record PartlySparse(long cents, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int count) {}
+    record PartlySparse(
+            long cents,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int count) {}
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
     @JsonSubTypes(@JsonSubTypes.Type(value = Bean.class, name = "bean"))
@@ -124,10 +126,12 @@ final class GivenPrimitivesTest {
         var filling = new JsonSerde<>(Sale.class).migrating(json -> json.putIfAbsent("cents", json.numberNode(7)));
 
         assertThat(read(filling, "{}", true)).isEqualTo(new Sale(null, 7));
-        assertThat(read(new JsonSerde<>(Sale.class, new ObjectMapper()), "{}", true)).isEqualTo(new Sale(null, 0));
+        assertThat(read(new JsonSerde<>(Sale.class, new ObjectMapper()), "{}", true))
+                .isEqualTo(new Sale(null, 0));
     }
 
     private static Object read(JsonSerde<?> serde, String json, boolean isInput) {
-        return ((InputDeserializer<?>) serde.deserializer()).deserialize("t", json.replace('\'', '"').getBytes(UTF_8), isInput);
+        return ((InputDeserializer<?>) serde.deserializer())
+                .deserialize("t", json.replace('\'', '"').getBytes(UTF_8), isInput);
     }
 }

@@ -35,7 +35,8 @@ final class StoreFeeds {
                     handlers,
                     new SkipLimits(definition, settings.skipScope()).undoesRowsOf(keeper),
                     extractor,
-                    definition.samples(), /* restores= */ true);
+                    definition.samples(),
+                    /* restores= */ true);
             feeds.add(feed);
             var gaps = new GapFinder(definition.gaps(), context.clock());
             context.stores()

@@ -69,7 +69,8 @@ public record TaskAssembly(
                     trace.map(spans -> configured.reportingTo(spans::failed)).orElse(configured);
             TimestampExtractor extractor = settings.newExtractor().get();
             RecordFaults faults = context.rollback().register(faults(definition, environment, handlers, output));
-            var graph = new ProcessorGraph(definition.subTopology(), context, output, faults, extractor, /* restores= */ false);
+            var graph = new ProcessorGraph(
+                    definition.subTopology(), context, output, faults, extractor, /* restores= */ false);
             faults.awaitOutagesWith(new Suspects(graph.counters(), context::requestCommit, environment.clock()));
             TaskInputs inputs = inputs(definition, environment, graph);
             var budget = new TransactionBudget(context, settings, faults, resources.writer());

@@ -53,7 +53,8 @@ abstract class ForwardingTopics implements LogAdmin {
     }
 
     @Override
-    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
+    public CompletableFuture<Boolean> refutesOutOfRange(
+            TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
         return topics.refutesOutOfRange(partition, offset, leaderEpoch, calls);
     }
 

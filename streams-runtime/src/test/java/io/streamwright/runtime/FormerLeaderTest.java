@@ -1,7 +1,5 @@
 package io.streamwright.runtime;
 
-import java.util.OptionalInt;
-import java.util.Optional;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +12,8 @@ import io.streamwright.log.client.LogReader;
 import io.streamwright.log.simulated.Proxies;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.LogTruncationException;
@@ -95,7 +95,8 @@ final class FormerLeaderTest {
     }
 
     private static LogTruncationException divergenceIn(int leaderEpoch) {
-        return new LogTruncationException(COMMITTED, Map.of(INPUT, new OffsetAndMetadata(1, Optional.of(leaderEpoch), "")));
+        return new LogTruncationException(
+                COMMITTED, Map.of(INPUT, new OffsetAndMetadata(1, Optional.of(leaderEpoch), "")));
     }
 
     private static Topology copy() {
@@ -117,7 +118,9 @@ final class FormerLeaderTest {
             return Proxies.around(
                     LogAdmin.class,
                     topics,
-                    (method, arguments, call) -> method.equals("refutesOutOfRange") ? completedFuture(!arguments[2].equals(OptionalInt.of(TRUNCATED_EPOCH))) : call.get());
+                    (method, arguments, call) -> method.equals("refutesOutOfRange")
+                            ? completedFuture(!arguments[2].equals(OptionalInt.of(TRUNCATED_EPOCH)))
+                            : call.get());
         }
 
         private LogReader reporting(LogReader reader) {

@@ -41,7 +41,8 @@ public interface BrokerlessTopics extends LogAdmin {
     default void forgetStaleBrokers() {}
 
     @Override
-    default CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
+    default CompletableFuture<Boolean> refutesOutOfRange(
+            TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
         return CompletableFuture.completedFuture(false);
     }
 

@@ -66,7 +66,8 @@ public interface LogAdmin extends LogTopics {
      * @param leaderEpoch that of the record before the offset, if the reader has reported that the partition diverges below it
      * @param calls runs the blocking requests
      */
-    CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls);
+    CompletableFuture<Boolean> refutesOutOfRange(
+            TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls);
 
     /** Returns an existing topic's overrides of the log's settings; empty if the request is refused or unsupported. */
     Optional<Map<String, String>> ownConfig(String topic);

@@ -1,6 +1,5 @@
 package io.streamwright.log.client;
 
-import java.util.OptionalInt;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -11,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -122,7 +122,8 @@ public final class PartitionLookups {
     }
 
     /** Looks up {@link LogAdmin#refutesOutOfRange}. */
-    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch) {
+    public CompletableFuture<Boolean> refutesOutOfRange(
+            TopicPartition partition, long offset, OptionalInt leaderEpoch) {
         return log.topics().refutesOutOfRange(partition, offset, leaderEpoch, log.blockingCalls());
     }
 

@@ -45,13 +45,22 @@ record EpochEnd(TopicPartition partition, int leaderEpoch, AdminApiLookupStrateg
         var topics = new OffsetForLeaderTopicCollection();
         topics.add(new OffsetForLeaderTopic()
                 .setTopic(partition.topic())
-                .setPartitions(List.of(new OffsetForLeaderPartition().setPartition(partition.partition()).setLeaderEpoch(leaderEpoch))));
+                .setPartitions(List.of(new OffsetForLeaderPartition()
+                        .setPartition(partition.partition())
+                        .setLeaderEpoch(leaderEpoch))));
         return List.of(new RequestAndKeys<>(OffsetsForLeaderEpochRequest.Builder.forConsumer(topics), partitions));
     }
 
     @Override
-    public ApiResult<TopicPartition, OptionalLong> handleResponse(Node broker, Set<TopicPartition> partitions, AbstractResponse response) {
-        EpochEndOffset end = ((OffsetsForLeaderEpochResponse) response).data().topics().iterator().next().partitions().getFirst();
+    public ApiResult<TopicPartition, OptionalLong> handleResponse(
+            Node broker, Set<TopicPartition> partitions, AbstractResponse response) {
+        EpochEndOffset end = ((OffsetsForLeaderEpochResponse) response)
+                .data()
+                .topics()
+                .iterator()
+                .next()
+                .partitions()
+                .getFirst();
         Errors error = Errors.forCode(end.errorCode());
         if (error.exception() instanceof RetriableException) {
             return ApiResult.unmapped(List.of(partition));
@@ -59,6 +68,7 @@ record EpochEnd(TopicPartition partition, int leaderEpoch, AdminApiLookupStrateg
         if (error != Errors.NONE) {
             return ApiResult.failed(partition, error.exception());
         }
-        return ApiResult.completed(partition, end.endOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(end.endOffset()));
+        return ApiResult.completed(
+                partition, end.endOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(end.endOffset()));
     }
 }

@@ -1,12 +1,12 @@
 package io.streamwright.log.kafka;
 
-import io.streamwright.log.client.Truncations;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.log.client.LogReader;
 import io.streamwright.log.client.ReaderOptions;
+import io.streamwright.log.client.Truncations;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Owner;
 import java.time.Duration;

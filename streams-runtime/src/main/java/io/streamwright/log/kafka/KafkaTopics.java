@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import java.lang.reflect.InaccessibleObjectException;
 import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
@@ -18,6 +17,7 @@ import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.log.kafka.access.ConnectionCheck;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
+import java.lang.reflect.InaccessibleObjectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,7 +158,8 @@ record KafkaTopics(
     }
 
     @Override
-    public CompletableFuture<Boolean> refutesOutOfRange(TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
+    public CompletableFuture<Boolean> refutesOutOfRange(
+            TopicPartition partition, long offset, OptionalInt leaderEpoch, Executor calls) {
         return BoundedLookup.send(calls, () -> {
             contact.ensure();
             // A stale start offset is still a lower bound. The end is asked twice, since the leader can move during the
@@ -180,9 +181,14 @@ record KafkaTopics(
         try {
             return getOnlyElement(endOffsets(Set.of(partition)).values()) < offset
                     || (leaderEpoch.isPresent()
-                            && EpochEnd.lookUp(admin, partition, leaderEpoch.getAsInt(), requests.timeoutMs()).orElse(offset) < offset);
+                            && EpochEnd.lookUp(admin, partition, leaderEpoch.getAsInt(), requests.timeoutMs())
+                                            .orElse(offset)
+                                    < offset);
         } catch (ReflectiveOperationException | InaccessibleObjectException | LinkageError unsupported) {
-            LOG.debug("this admin client cannot check where {} diverges, so the reader's report stands", partition, unsupported);
+            LOG.debug(
+                    "this admin client cannot check where {} diverges, so the reader's report stands",
+                    partition,
+                    unsupported);
             return true;
         }
     }

@@ -1,7 +1,7 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.topology.InputDeserializer;
 import io.streamwright.settings.Dialect;
+import io.streamwright.topology.InputDeserializer;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean isInput, boolean usesHeaders) {
     InputFormat(String part, Deserializer<?> deserializer, boolean isDefault, boolean isInput) {
-        this(part, deserializer, isDefault, isInput && deserializer instanceof InputDeserializer, SerdeHeaders.reachDeserializer(deserializer));
+        this(
+                part,
+                deserializer,
+                isDefault,
+                isInput && deserializer instanceof InputDeserializer,
+                SerdeHeaders.reachDeserializer(deserializer));
     }
 
     @Nullable

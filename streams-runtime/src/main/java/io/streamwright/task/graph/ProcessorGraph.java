@@ -1,6 +1,5 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.topology.TopicRef;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
@@ -22,6 +21,7 @@ import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.streamwright.task.input;
 
-import java.util.OptionalInt;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.errors.StreamsException;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -21,11 +21,13 @@ final class EpochEndTest {
 
     @Test
     void leader_knowsTheEndOfItsOwnEpoch_butNotOfALaterOne() throws ReflectiveOperationException {
-        Map<String, Object> settings = Map.of("bootstrap.servers", KafkaBroker.shared().address());
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", KafkaBroker.shared().address());
         var partition = new TopicPartition("epochs-" + UUID.randomUUID(), 0);
         try (Admin admin = Admin.create(settings);
                 var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            KafkaFailures.await(admin.createTopics(List.of(new NewTopic(partition.topic(), 1, (short) 1))).all());
+            KafkaFailures.await(admin.createTopics(List.of(new NewTopic(partition.topic(), 1, (short) 1)))
+                    .all());
             KafkaFailures.await(producer.send(new ProducerRecord<>(partition.topic(), "a")));
 
             assertThat(EpochEnd.lookUp(admin, partition, 0, TIMEOUT_MS)).hasValue(1);

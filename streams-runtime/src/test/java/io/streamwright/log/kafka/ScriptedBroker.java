@@ -1,9 +1,5 @@
 package io.streamwright.log.kafka;
 
-import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -30,6 +26,9 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -39,6 +38,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -51,12 +51,18 @@ import org.apache.kafka.common.requests.ResponseHeader;
  */
 final class ScriptedBroker implements AutoCloseable {
     private static final Map<ApiKeys, Integer> VERSIONS = Map.of(
-            ApiKeys.API_VERSIONS, 4,
-            ApiKeys.METADATA, 9,
-            ApiKeys.FIND_COORDINATOR, 3,
-            ApiKeys.OFFSET_FETCH, 7,
-            ApiKeys.LIST_OFFSETS, 5,
- ApiKeys.OFFSET_FOR_LEADER_EPOCH, 3);
+            ApiKeys.API_VERSIONS,
+            4,
+            ApiKeys.METADATA,
+            9,
+            ApiKeys.FIND_COORDINATOR,
+            3,
+            ApiKeys.OFFSET_FETCH,
+            7,
+            ApiKeys.LIST_OFFSETS,
+            5,
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            3);
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Node node;
@@ -145,10 +151,19 @@ final class ScriptedBroker implements AutoCloseable {
             }
             case OffsetsForLeaderEpochRequest ofEpoch -> {
                 // Epoch N ends at offset N, as far as the log goes.
-                int epoch = ofEpoch.data().topics().find(topic).partitions().getFirst().leaderEpoch();
+                int epoch = ofEpoch.data()
+                        .topics()
+                        .find(topic)
+                        .partitions()
+                        .getFirst()
+                        .leaderEpoch();
                 var response = new OffsetForLeaderEpochResponseData();
-                response.topics().add(new OffsetForLeaderTopicResult().setTopic(topic)
-                        .setPartitions(List.of(new EpochEndOffset().setLeaderEpoch(epoch).setEndOffset(Math.min(epoch, now.offset)))));
+                response.topics()
+                        .add(new OffsetForLeaderTopicResult()
+                                .setTopic(topic)
+                                .setPartitions(List.of(new EpochEndOffset()
+                                        .setLeaderEpoch(epoch)
+                                        .setEndOffset(Math.min(epoch, now.offset)))));
                 yield response;
             }
             default -> throw new IllegalArgumentException("unexpected request " + request);

@@ -1,6 +1,5 @@
 package io.streamwright.log.kafka;
 
-import java.util.OptionalInt;
 import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.streamwright.log.client.LogProviders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -76,8 +76,10 @@ final class StaleBrokersTest {
     void partitionDiverges_isRefutedOnlyIfTheSuccessorHasTheRecordsOfThatEpoch() {
         moveOnTo(20);
 
-        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(15), directExecutor())).isCompletedWithValue(true);
-        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(14), directExecutor())).isCompletedWithValue(false);
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(15), directExecutor()))
+                .isCompletedWithValue(true);
+        assertThat(log.topics().refutesOutOfRange(PARTITION, 15, OptionalInt.of(14), directExecutor()))
+                .isCompletedWithValue(false);
     }
 
     @Test

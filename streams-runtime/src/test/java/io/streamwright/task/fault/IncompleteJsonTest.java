@@ -1,7 +1,5 @@
 package io.streamwright.task.fault;
 
-import org.apache.kafka.common.utils.Bytes;
-import io.streamwright.state.KeyValueStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -9,10 +7,12 @@ import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.state.KeyValueStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +32,8 @@ final class IncompleteJsonTest {
         } else {
             builder.table("in", Consumed.with(Serdes.String(), sales), Materialized.as("sales"));
         }
-        try (var app = new SkippingApp(builder, null, Map.of("topology.optimization", kind.endsWith("changelog") ? "all" : "none"))) {
+        try (var app = new SkippingApp(
+                builder, null, Map.of("topology.optimization", kind.endsWith("changelog") ? "all" : "none"))) {
             app.pipe("ann={\"cents\":5}", "ann={}", "bob={\"cents\":null}");
             app.driver.crash();
             app.driver.restart();
@@ -47,7 +48,8 @@ final class IncompleteJsonTest {
         Serde<Sale> former = Serdes.serdeFrom((_, _) -> "{}".getBytes(StandardCharsets.UTF_8), sales.deserializer());
         builder.stream("in", Consumed.with(Serdes.String(), sales))
                 .repartition(Repartitioned.with(Serdes.String(), former))
-                .toTable(Materialized.<String, Sale, KeyValueStore<Bytes, byte[]>>as("sales").withValueSerde(former));
+                .toTable(Materialized.<String, Sale, KeyValueStore<Bytes, byte[]>>as("sales")
+                        .withValueSerde(former));
         try (var app = new SkippingApp(builder)) {
             app.pipe("ann={\"cents\":5}", "bob={}");
 
