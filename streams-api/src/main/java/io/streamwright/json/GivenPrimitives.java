@@ -2,7 +2,6 @@ package io.streamwright.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -16,13 +15,13 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.NameTransformer;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.common.base.Defaults;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,19 +42,11 @@ final class GivenPrimitives extends BeanDeserializerModifier {
         if (!(standard instanceof BeanDeserializerBase)) {
             return standard;
         }
-        JsonInclude.Value ofClass = description.findPropertyInclusion(JsonInclude.Value.empty());
-        HashMap<String, AnnotatedMember> assigned = new HashMap<>();
-        for (BeanPropertyDefinition property : description.findProperties()) {
-            AnnotatedMember accessor = property.getAccessor();
-            if (property.getRawPrimaryType().isPrimitive()
-                    && !property.hasConstructorParameter()
-                    && accessor != null
-                    && !omitsDefaults(ofClass.withOverrides(property.findInclusion()))) {
-                accessor.fixAccess(true);
-                assigned.put(property.getName(), accessor);
-            }
-        }
-        return assigned.isEmpty() ? standard : new Assigned(standard, assigned);
+        boolean assignsAny = description.findProperties().stream()
+                .anyMatch(property -> property.getRawPrimaryType().isPrimitive()
+                        && !property.hasConstructorParameter()
+                        && property.getNonConstructorMutator() != null);
+        return assignsAny ? new Assigned(standard) : standard;
     }
 
     private static boolean omitsDefaults(JsonInclude.Value inclusion) {
@@ -114,20 +105,19 @@ final class GivenPrimitives extends BeanDeserializerModifier {
         }
     }
 
-    /** Finds the absent ones among the fields that are assigned after the construction. */
-    private static final class Assigned extends DelegatingDeserializer {
+    /** Looks at the fields that are assigned after the construction, or by a builder. */
+    private static final class Assigned extends GivenFields {
         private static final long serialVersionUID = 1L;
 
-        private final HashMap<String, AnnotatedMember> accessors;
+        private final ConcurrentHashMap<Class<?>, Map<String, AnnotatedMember>> accessors = new ConcurrentHashMap<>();
 
-        Assigned(JsonDeserializer<?> standard, Map<String, AnnotatedMember> accessors) {
+        Assigned(JsonDeserializer<?> standard) {
             super(standard);
-            this.accessors = new HashMap<>(accessors);
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
-            return new Assigned(standard, accessors);
+            return new Assigned(standard);
         }
 
         /** The fields of an unwrapped object lie among those of its parent. */
@@ -137,34 +127,44 @@ final class GivenPrimitives extends BeanDeserializerModifier {
         }
 
         @Override
-        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            // After a type id, the parser is already inside the object.
-            JsonToken token = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextToken() : parser.currentToken();
-            if (token != JsonToken.FIELD_NAME && token != JsonToken.END_OBJECT) {
-                return super.deserialize(parser, context);
+        boolean hasValue(JsonParser value, SettableBeanProperty property) {
+            return true; // a null is rejected when it is read
+        }
+
+        @Override
+        @Nullable
+        Object read(JsonParser object, Set<String> missing, DeserializationContext context) throws IOException {
+            Object value = _delegatee.deserialize(object, context);
+            if (value == null) {
+                return null;
             }
-            BeanDeserializerBase bean = (BeanDeserializerBase) _delegatee;
-            Map<String, AnnotatedMember> absent = new TreeMap<>(accessors);
-            TokenBuffer object = context.bufferForInputBuffering(parser);
-            object.writeStartObject();
-            for (; token == JsonToken.FIELD_NAME; token = parser.nextToken()) {
-                SettableBeanProperty property = bean.findProperty(parser.currentName());
-                if (property != null) {
-                    absent.remove(property.getName());
-                }
-                object.copyCurrentStructure(parser);
-            }
-            object.writeEndObject();
-            Object value = super.deserialize(object.asParserOnFirstToken(), context);
-            absent.entrySet()
-                    .removeIf(field -> bean.findProperty(field.getKey()) == null // it is only written
-                            || !Objects.equals(
-                                    field.getValue().getValue(value),
-                                    Defaults.defaultValue(field.getValue().getRawType())));
-            if (!absent.isEmpty()) {
-                throw missing(parser, String.join(", ", absent.keySet()));
+            Map<String, AnnotatedMember> required =
+                    accessors.computeIfAbsent(value.getClass(), type -> requiredIn(type, context.getConfig()));
+            missing.removeIf(name -> {
+                AnnotatedMember field = required.get(name);
+                return field == null
+                        || !Objects.equals(field.getValue(value), Defaults.defaultValue(field.getRawType()));
+            });
+            if (!missing.isEmpty()) {
+                throw missing(object, String.join(", ", missing));
             }
             return value;
+        }
+
+        private static Map<String, AnnotatedMember> requiredIn(Class<?> type, DeserializationConfig config) {
+            BeanDescription description = config.introspect(config.constructType(type));
+            JsonInclude.Value ofClass = description.findPropertyInclusion(JsonInclude.Value.empty());
+            Map<String, AnnotatedMember> required = new HashMap<>();
+            for (BeanPropertyDefinition property : description.findProperties()) {
+                AnnotatedMember accessor = property.getAccessor();
+                if (accessor != null
+                        && accessor.getRawType().isPrimitive()
+                        && !omitsDefaults(ofClass.withOverrides(property.findInclusion()))) {
+                    accessor.fixAccess(true);
+                    required.put(property.getName(), accessor);
+                }
+            }
+            return required;
         }
     }
 }

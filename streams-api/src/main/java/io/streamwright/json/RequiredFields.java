@@ -11,11 +11,9 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -26,7 +24,6 @@ import java.lang.reflect.Parameter;
 import java.time.temporal.Temporal;
 import java.util.Date;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -81,7 +78,7 @@ final class RequiredFields extends BeanDeserializerModifier {
                 : Stream.empty();
     }
 
-    private static final class Checked extends DelegatingDeserializer {
+    private static final class Checked extends GivenFields {
         private static final long serialVersionUID = 1L;
 
         private final HashSet<String> optional;
@@ -97,35 +94,17 @@ final class RequiredFields extends BeanDeserializerModifier {
         }
 
         @Override
-        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            // After a type id, the parser is already inside the object.
-            JsonToken token = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextToken() : parser.currentToken();
-            if (token != JsonToken.FIELD_NAME && token != JsonToken.END_OBJECT) {
-                return super.deserialize(parser, context);
-            }
-            BeanDeserializerBase bean = (BeanDeserializerBase) _delegatee;
-            Set<String> missing = new LinkedHashSet<>();
-            bean.properties().forEachRemaining(property -> missing.add(property.getName()));
+        @Nullable
+        Object read(JsonParser object, Set<String> missing, DeserializationContext context) throws IOException {
             missing.removeAll(optional);
-            TokenBuffer object = context.bufferForInputBuffering(parser);
-            object.writeStartObject();
-            for (; token == JsonToken.FIELD_NAME; token = parser.nextToken()) {
-                SettableBeanProperty property = bean.findProperty(parser.currentName());
-                object.writeFieldName(parser.currentName());
-                parser.nextToken();
-                if (property != null && hasValue(parser, property)) {
-                    missing.remove(property.getName());
-                }
-                object.copyCurrentStructure(parser);
-            }
-            object.writeEndObject();
             if (!missing.isEmpty()) {
-                throw new JsonErrors.Rejection(parser, "no value for " + String.join(", ", missing));
+                throw new JsonErrors.Rejection(object, "no value for " + String.join(", ", missing));
             }
-            return super.deserialize(object.asParserOnFirstToken(), context);
+            return _delegatee.deserialize(object, context);
         }
 
-        private static boolean hasValue(JsonParser value, SettableBeanProperty property) throws IOException {
+        @Override
+        boolean hasValue(JsonParser value, SettableBeanProperty property) throws IOException {
             JavaType type = property.getType();
             boolean isTime = type.isTypeOrSubTypeOf(Temporal.class) || type.isTypeOrSubTypeOf(Date.class);
             if (isTime && value.currentToken().isNumeric() && property.getAnnotation(JsonFormat.class) == null) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.streamwright.topology.InputDeserializer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,6 +77,44 @@ final class GivenPrimitivesTest {
         public long cents;
     }
 
+    @JsonDeserialize(builder = Built.Builder.class)
+    static final class Built {
+        private final long cents;
+        private final int retries;
+
+        private Built(Builder builder) {
+            this.cents = builder.cents;
+            this.retries = builder.retries;
+        }
+
+        public long getCents() {
+            return cents;
+        }
+
+        public int getRetries() {
+            return retries;
+        }
+
+        static final class Builder {
+            private long cents;
+            private int retries = 3;
+
+            public Builder withCents(long newCents) {
+                cents = newCents;
+                return this;
+            }
+
+            public Builder withRetries(int newRetries) {
+                retries = newRetries;
+                return this;
+            }
+
+            public Built build() {
+                return new Built(this);
+            }
+        }
+    }
+
     static Stream<Arguments> incomplete() {
         return Stream.of(
                 Arguments.of(Sale.class, "{'item':'tea'}", "field cents"),
@@ -86,6 +125,7 @@ final class GivenPrimitivesTest {
                 Arguments.of(PartlySparse.class, "{'count':1}", "field cents"),
                 Arguments.of(Event.class, "{'type':'bean'}", "no value for cents"),
                 Arguments.of(Event.class, "{'retries':1,'type':'bean'}", "no value for cents"),
+                Arguments.of(Built.class, "{'retries':1}", "no value for cents"),
                 Arguments.of(Flag.class, "{}", "no value for paid"),
                 Arguments.of(Flag.class, "{'paid':null}", "field paid"));
     }
@@ -109,6 +149,7 @@ final class GivenPrimitivesTest {
                 Arguments.of(SparseBean.class, "{}"),
                 Arguments.of(Event.class, "{'type':'bean','cents':0,'new':{'a':[1]}}"),
                 Arguments.of(Event.class, "{'amount':9007199254740993.0,'type':'bean'}"),
+                Arguments.of(Built.class, "{'cents':0}"),
                 Arguments.of(Flag.class, "{'paid':false}"),
                 Arguments.of(Outer.class, "{'id':0,'paid':true}"));
     }
