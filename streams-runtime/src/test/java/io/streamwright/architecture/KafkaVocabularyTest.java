@@ -41,10 +41,11 @@ final class KafkaVocabularyTest {
     @ArchTest
     static final ArchRule everyClass_usesOnlyWhatKafkaPublishes = classes()
             .that()
-            // Exempt: no published API writes or shows a marker, turns off one kind of rebootstrap, or drops a broker.
+            // Exempt: no published API writes or shows a marker, asks for the end of a leader epoch, turns off one kind
+            // of rebootstrap, or drops a broker.
             // Callers cope with a client whose internals have changed.
             .haveNameNotMatching(
-                    "io\\.streamwright\\.log\\.kafka\\.(EndMarkers|LeaderRequests|RawFetch|AdminRebootstrap|StaleBrokers)(\\$.*)?")
+                    "io\\.streamwright\\.log\\.kafka\\.(EndMarkers|EpochEnd|LeaderRequests|RawFetch|AdminRebootstrap|StaleBrokers)(\\$.*)?")
             .should(Violations.noneOf("use only what kafka-clients publishes", KafkaVocabularyTest::internalsUsed));
 
     private static Stream<String> internalsUsed(JavaClass type) {

@@ -1,6 +1,8 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.collect.Iterables;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -43,22 +45,20 @@ record EpochEnd(TopicPartition partition, int leaderEpoch, AdminApiLookupStrateg
     @Override
     public Collection<RequestAndKeys<TopicPartition>> buildRequest(int brokerId, Set<TopicPartition> partitions) {
         var topics = new OffsetForLeaderTopicCollection();
-        topics.add(new OffsetForLeaderTopic()
-                .setTopic(partition.topic())
-                .setPartitions(List.of(new OffsetForLeaderPartition()
-                        .setPartition(partition.partition())
-                        .setLeaderEpoch(leaderEpoch))));
+        var asked = new OffsetForLeaderPartition()
+                .setPartition(partition.partition())
+                .setLeaderEpoch(leaderEpoch);
+        // The base classes of these collections have moved between versions of kafka-clients, so no call may name them.
+        Collections.addAll(
+                topics, new OffsetForLeaderTopic().setTopic(partition.topic()).setPartitions(List.of(asked)));
         return List.of(new RequestAndKeys<>(OffsetsForLeaderEpochRequest.Builder.forConsumer(topics), partitions));
     }
 
     @Override
     public ApiResult<TopicPartition, OptionalLong> handleResponse(
             Node broker, Set<TopicPartition> partitions, AbstractResponse response) {
-        EpochEndOffset end = ((OffsetsForLeaderEpochResponse) response)
-                .data()
-                .topics()
-                .iterator()
-                .next()
+        EpochEndOffset end = Iterables.getOnlyElement(
+                        ((OffsetsForLeaderEpochResponse) response).data().topics())
                 .partitions()
                 .getFirst();
         Errors error = Errors.forCode(end.errorCode());
