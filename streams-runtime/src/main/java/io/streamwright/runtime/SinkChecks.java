@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 record SinkChecks(AppServices services, Executor calls) {
     private static final Logger LOG = LoggerFactory.getLogger(RunningApp.class); // the documented logger of a start
 
-    private static final long WAIT_MS = 5_000;
+    /** All tasks wait for this too. With the rest of the start, no fault should hold them for half of a transaction timeout. */
+    private static final long WAIT_MS = 4_000;
 
     /**
      * Checks all sinks. {@code close()} ends the wait.
