@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * on the class path. With {@code jackson-datatype-jsr310} it writes dates in ISO-8601. It rejects a value that would
  * change on its way into a number or boolean: for a {@code long}, 12.0 and "12" are 12, and 12.99 and "" are errors.
  *
- * <p>It also rejects input that has null or nothing for a primitive field, unless the field's initializer or {@code
+ * <p>It also rejects input in which a primitive field is null or missing. The field may be missing if its initializer or {@code
  * JsonInclude(NON_DEFAULT)} gives it a default. Declare an optional number as a {@code Long}. In stores and internal topics, such a field becomes
  * 0 or false, so that stored values stay readable when their class gains a field. {@link #strict} demands all other fields too.
  *
