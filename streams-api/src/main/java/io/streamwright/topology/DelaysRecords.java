@@ -9,4 +9,9 @@ public interface DelaysRecords {
     }
 
     Cause cause();
+
+    /** Returns whether it is a call to which its user has given no name. */
+    default boolean isUnnamedCall() {
+        return false;
+    }
 }

@@ -168,6 +168,9 @@ public interface OperatorWork {
         /** Returns the derivation of the task's current unit of work. */
         Derivation derivation();
 
+        /** Returns what stands for the processor's name if that is generated. It stays when other operators are added or removed. */
+        Optional<String> placeOfUnnamedCall();
+
         /** Counts a record of the current unit of work, and returns how many the processor had received from that unit. */
         int nextOrdinal();
 

@@ -43,8 +43,8 @@ public final class DeadLetter {
         OTHER_APPLICATION("the record failed in another application"),
         /** A restore or reset has undone the work in which the record failed. */
         VOID("a restore or reset has gone back to before the failure"),
-        /** The record did not fit into the dead letter, and its own topic no longer has it. */
-        UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it"),
+        /** The record, or the one that a call had got from it, did not fit into the dead letter, and no topic has it. */
+        UNAVAILABLE("the record did not fit into the dead letter, and no topic has it"),
         /** The record is a row of a table or a compacted topic, and its key has a later record or edit. Only operators that read it as a stream of events get it, and none if its key was erased. */
         SUPERSEDED("its table has a newer row or a deletion"),
         /** The record is a row of a table, and its topic does not show whether there is a newer one. Or an edit may have outdated the record. */
@@ -198,6 +198,7 @@ public final class DeadLetter {
     String occasion() {
         return headers.text(DeadLetterHeaders.REPLAY)
                 + headers.text(DeadLetterHeaders.HELD)
+                + headers.text(DeadLetterHeaders.CALLS)
                 + headers.text(DeadLetterHeaders.CALL);
     }
 

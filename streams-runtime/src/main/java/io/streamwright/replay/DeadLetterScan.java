@@ -276,8 +276,7 @@ final class DeadLetterScan {
                 deadLetter.lastEdit()));
         String derivation = deadLetter.headers().text(DeadLetterHeaders.DERIVATION);
         if (!derivation.isEmpty()) { // the task of a sink makes no calls
-            return replay.continuing(
-                    Derivation.parse(derivation), deadLetter.headers().text(DeadLetterHeaders.CALL));
+            return replay.continuing(Derivation.parse(derivation), deadLetter.headers());
         }
         boolean isRowOfSink = TaskSink.isSinkTopic(source)
                 && !deadLetter.headers().text(DeadLetterHeaders.ROW).isEmpty();
@@ -350,6 +349,9 @@ final class DeadLetterScan {
         if (!history.isOfOtherCluster(deadLetter.headers()) // nothing here tells, so a replay asks
                 && ((history.isOrdered(deadLetter.headers()) && isUndone) || wasResetByAnotherTool(origin))) {
             return Status.VOID;
+        }
+        if (deadLetter.headers().text(DeadLetterHeaders.CALL).equals(DeadLetterHeaders.OMITTED)) {
+            return Status.UNAVAILABLE;
         }
         return identitiesOf(deadLetter).stream()
                 .flatMapToLong(identity -> decided.get(identity.digest()).stream())

@@ -35,6 +35,7 @@ import io.streamwright.state.Stores;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -188,28 +189,97 @@ final class ReplayedCallsTest {
         assertMadeOnce("charge c");
     }
 
-    @Test
-    void callWasRenamedSinceItFailed_replayStartsAtTheInput() {
-        call("charge", "b", input.flatMapValues(_ -> List.of("a", "b")));
-        Properties settings = settings("record");
-        harness.write("in", "ann", "a");
-        try (StreamsApp app = harness.app(builder.build(settings), settings)) {
-            app.start();
-            await().atMost(AppHarness.LONG)
-                    .until(() -> harness.readBytes("dead").size() == 1);
+    /** Returns a version that calls for {@code b}, with {@code a} beside it if it fans out, and then makes its other calls. */
+    private StreamsBuilder version(boolean fansOut, int filters, String... names) {
+        var version = new StreamsBuilder();
+        KStream<String, String> stream = version.stream("in", Consumed.with(Serdes.String(), Serdes.String()));
+        for (int added = 0; added < filters; added++) {
+            stream = stream.filter((_, _) -> true);
         }
-        var renamed = new StreamsBuilder();
-        call(
-                "bill",
-                "none",
-                renamed.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
-                        .flatMapValues(_ -> List.of("b")));
+        stream = fansOut ? stream.flatMapValues(_ -> List.of("a", "b")) : stream.mapValues(_ -> "b");
+        for (String name : names) {
+            stream = call(name, name.endsWith("charge") ? "b" : "none", stream);
+        }
+        return version;
+    }
 
-        assertThat(DeadLetterQueue.of(settings).replay(_ -> true)).isEqualTo(1);
-        try (StreamsApp app = harness.app(renamed.build(settings), settings)) {
+    private void run(StreamsBuilder version, Callable<Boolean> isDone) {
+        Properties settings = settings("record");
+        try (StreamsApp app = harness.app(version.build(settings), settings)) {
             app.start();
-            await().atMost(AppHarness.LONG).until(() -> hasCalls(1, "bill b"));
+            await().atMost(AppHarness.LONG).until(isDone);
+            await().atMost(AppHarness.LONG).until(() -> app.awaitCaughtUp(Duration.ofSeconds(1)));
         }
+    }
+
+    private void failOnceAndQueueTheReplay(StreamsBuilder version) {
+        failures.set(1);
+        harness.write("in", "ann", "a");
+        run(version, () -> harness.readBytes("dead").size() == 1);
+        assertThat(DeadLetterQueue.of(settings("record")).replay(_ -> true)).isEqualTo(1);
+    }
+
+    private List<DeadLetter.Status> statuses() {
+        List<DeadLetter.Status> statuses = new ArrayList<>();
+        DeadLetterQueue.of(settings("record")).forEach(deadLetter -> statuses.add(deadLetter.status()));
+        return statuses;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fixShiftsTheGeneratedNamesOfCalls_eachKeepsItsKey_andNoOtherWorkIsRepeated(boolean fansOut) {
+        failOnceAndQueueTheReplay(version(fansOut, 0, "?reserve", "?charge"));
+
+        run(version(fansOut, 1, "?reserve", "?charge"), () -> hasCalls(2, "?charge b"));
+
+        assertThat(keysByCall.values())
+                .allSatisfy(keys -> assertThat(Set.copyOf(keys)).hasSize(1));
+        if (fansOut) {
+            assertMadeOnce("?reserve a", "?reserve b", "?charge a");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, charge, recharge",
+        "false, charge, recharge",
+        "false, charge, reserve charge",
+        "true, ?charge, ?reserve ?charge"
+    })
+    void callsHaveChanged_deadLetterWaitsUntilTheyAreBack(boolean fansOut, String before, String after) {
+        failOnceAndQueueTheReplay(version(fansOut, 0, before));
+        String calls = keysByCall.toString();
+
+        run(version(fansOut, 0, after.split(" ")), () -> statuses().equals(List.of(DeadLetter.Status.WAITING)));
+
+        assertThat(keysByCall).hasToString(calls);
+        assertThat(DeadLetterQueue.of(settings("record")).replay(_ -> true)).isEqualTo(1);
+        run(version(fansOut, 0, before), () -> hasCalls(2, before + " b"));
+        assertThat(Set.copyOf(keysByCall.get(before + " b"))).hasSize(1);
+    }
+
+    @Test
+    void onlyCallWasRemoved_replayStartsAtTheInput() {
+        failOnceAndQueueTheReplay(version(false, 0, "charge"));
+        List<String> seen = new CopyOnWriteArrayList<>();
+        var without = new StreamsBuilder();
+        without.stream("in", Consumed.with(Serdes.String(), Serdes.String())).foreach((key, _) -> seen.add(key));
+
+        run(without, () -> !seen.isEmpty());
+
+        assertThat(seen).containsExactly("ann");
+    }
+
+    @Test
+    void recordOfTheCallDoesNotFitIntoTheDeadLetter_isNotReplayedFromTheInput() {
+        call("charge", "b", input.flatMapValues(_ -> List.of("a", "b".repeat(900_000))));
+        harness.write("in", "ann", "a");
+
+        run(builder, () -> harness.readBytes("dead").size() == 1);
+
+        assertThat(statuses()).containsExactly(DeadLetter.Status.UNAVAILABLE);
+        assertThat(DeadLetterQueue.of(settings("record")).replay(_ -> true)).isZero();
+        assertThat(harness.read("dead")).singleElement().asString().startsWith("ann=a");
     }
 
     @ParameterizedTest
@@ -317,7 +387,10 @@ final class ReplayedCallsTest {
         return input.repartition(Repartitioned.with(Serdes.String(), Serdes.String()));
     }
 
+    /** A name that begins with a question mark is not given to the operator. */
     private KStream<String, String> call(String name, String timingOut, KStream<String, String> stream) {
+        Async<String, String> options =
+                Async.with(Serdes.String(), Serdes.String()).withMaxAttempts(1);
         return stream.mapValuesBlocking(
                 (String key, String value, AsyncCall<?, ?> call) -> {
                     keysByCall
@@ -328,7 +401,7 @@ final class ReplayedCallsTest {
                     }
                     return value;
                 },
-                Async.with(Serdes.String(), Serdes.String()).withName(name).withMaxAttempts(1));
+                name.startsWith("?") ? options : options.withName(name));
     }
 
     private void failTwice() {

@@ -9,13 +9,14 @@ import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.log.LogRecord;
-import io.streamwright.task.graph.CalledRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.topology.Derivation;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
@@ -41,6 +42,7 @@ public record Replay(
         long lastEdit) {
     // The names are stored.
     static final String DERIVATION = "__streamwright.derivation";
+    static final String CALLS = "__streamwright.calls";
     static final String CALL = "__streamwright.call";
 
     /** Returns whether it is an update that the table in its holder has emitted. */
@@ -78,29 +80,34 @@ public record Replay(
         return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered, lastEdit);
     }
 
-    /**
-     * Returns a copy whose record says where its work has failed, in headers that its task removes.
-     *
-     * @param call the text of a {@link CalledRecord}; empty if the replay starts with the record
-     */
-    public Replay continuing(Derivation failed, String call) {
-        Headers headers = new RecordHeaders(record.headers())
-                .add(DERIVATION, failed.toText().getBytes(UTF_8));
-        if (!call.isEmpty()) {
-            headers.add(CALL, call.getBytes(UTF_8));
-        }
-        return with(
-                new LogRecord(record.offset(), record.timestamp(), record.key(), record.value(), headers.toArray()));
+    /** Returns a copy whose record says where its work has failed, in headers that its task removes. */
+    public Replay continuing(Derivation failed, DeadLetterHeaders deadLetter) {
+        Header[] headers = new RecordHeaders(record.headers())
+                .add(DERIVATION, failed.toText().getBytes(UTF_8))
+                .add(CALLS, deadLetter.text(DeadLetterHeaders.CALLS).getBytes(UTF_8))
+                .add(CALL, deadLetter.text(DeadLetterHeaders.CALL).getBytes(UTF_8))
+                .toArray();
+        return with(new LogRecord(record.offset(), record.timestamp(), record.key(), record.value(), headers));
     }
 
-    Optional<CalledRecord> called() {
-        return Optional.ofNullable(new RecordHeaders(record.headers()).lastHeader(CALL))
-                .map(header -> CalledRecord.parse(new String(header.value(), UTF_8)));
+    /** Returns {@link DeadLetterHeaders#CALLS}. */
+    Optional<String> calls() {
+        return textOf(CALLS);
+    }
+
+    /** Returns what the last of those has saved, if the replay continues from there. */
+    Optional<byte[]> calledRecord() {
+        return textOf(CALL).map(Base64.getDecoder()::decode);
+    }
+
+    private Optional<String> textOf(String name) {
+        return Optional.ofNullable(new RecordHeaders(record.headers()).lastHeader(name))
+                .map(header -> new String(header.value(), UTF_8))
+                .filter(text -> !text.isEmpty());
     }
 
     Optional<Derivation> derivation() {
-        return Optional.ofNullable(new RecordHeaders(record.headers()).lastHeader(DERIVATION))
-                .map(header -> Derivation.parse(new String(header.value(), UTF_8)));
+        return textOf(DERIVATION).map(Derivation::parse);
     }
 
     public long sizeBytes() {

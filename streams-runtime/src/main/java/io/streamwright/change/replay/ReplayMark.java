@@ -31,6 +31,7 @@ record ReplayMark(String id, long lastEdit, String aggregations) {
     static Header[] headersOf(Replay replay) {
         return new RecordHeaders(replay.record().headers())
                 .remove(Replay.DERIVATION)
+                .remove(Replay.CALLS)
                 .remove(Replay.CALL)
                 .add(
                         DeadLetterHeaders.REPLAY_MARK,

@@ -4,7 +4,7 @@ package io.streamwright.change.replay;
 public enum ReplayState {
     /** Its task has not taken it yet. */
     QUEUED,
-    /** A reset came before its task took it. It can be queued again. */
+    /** A reset came before its task took it, or the task lacks its calls. It can be queued again. */
     WITHDRAWN,
     APPLIED,
     /** It was processed, but an operator has dropped it as late. A task behind a repartition topic writes this over {@link #APPLIED}. */

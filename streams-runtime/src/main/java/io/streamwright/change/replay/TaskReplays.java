@@ -84,6 +84,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private final Map<TopicPartition, InputQueue> queues;
     private final TaskContext context;
     private final NodeCalls nodes;
+    private final Set<String> lackedCalls = new HashSet<>();
     private final Output.Topic entries;
     private final Map<String, RowPaths.Path> paths = new HashMap<>();
 
@@ -262,9 +263,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     public Unit runNext() {
         Replay replay = batch.get(outcomes.size());
         Set<String> copies = gatesOf(replay, exitsOf(replay), findings.join().compacted);
-        ReplayState decision = isRow(replay)
-                ? outcomeOfRow(replay, pathOf(replay))
-                : copies.isEmpty() ? ReplayState.APPLIED : outcomeAmongRecords(replay, pathOf(replay));
+        ReplayState decision = decide(replay, copies);
         var done = new AtomicReference<Unit>();
         boolean isLate = late.isLate(replay.id(), () -> done.set(run(replay, decision, copies)));
         Unit unit = requireNonNull(done.get());
@@ -279,6 +278,16 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         }
         outcomes.add(outcome);
         return unit;
+    }
+
+    private ReplayState decide(Replay replay, Set<String> copies) {
+        if (lacksItsCalls(replay)) {
+            return ReplayState.WITHDRAWN;
+        }
+        if (isRow(replay)) {
+            return outcomeOfRow(replay, pathOf(replay));
+        }
+        return copies.isEmpty() ? ReplayState.APPLIED : outcomeAmongRecords(replay, pathOf(replay));
     }
 
     private Unit run(Replay replay, ReplayState decision, Set<String> copies) {
@@ -474,11 +483,6 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             nodes.callAgain(replay.id(), called, input, derivation);
             return Unit.STEP;
         }
-        replay.called()
-                .ifPresent(gone -> LOG.warn(
-                        "task {} no longer has operator {}, so a replay starts at its input and repeats the other work on that. Name a call to avoid this",
-                        context.environment().taskId(),
-                        gone.node()));
         if (isHeld) {
             nodes.without(excluded, () -> nodes.resume(held, raw, derivation));
             return Unit.STEP;
@@ -487,7 +491,27 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     private Optional<CalledRecord> calledOf(Replay replay) {
-        return replay.called().filter(called -> nodes.makesCalls(called.node()));
+        return replay.calledRecord()
+                .flatMap(saved ->
+                        replay.calls().flatMap(context.callNames()::endOf).map(call -> new CalledRecord(call, saved)));
+    }
+
+    /** Returns whether the calls of a replay have changed so that it would repeat work, or give a call a second idempotency key. */
+    private boolean lacksItsCalls(Replay replay) {
+        Optional<String> route =
+                replay.calls().filter(calls -> context.callNames().endOf(calls).isEmpty());
+        if (route.isEmpty()
+                || (replay.calledRecord().isEmpty() && !context.work().makesCalls())) {
+            return false;
+        }
+        if (lackedCalls.add(route.get())) {
+            LOG.warn(
+                    "task {} leaves dead letters waiting that have failed at the calls [{}], which it no longer has in that order. Replay them"
+                            + " with those calls, or write their records to the input again, which repeats all their work (logged once)",
+                    context.environment().taskId(),
+                    route.get());
+        }
+        return true;
     }
 
     private Unit process(Replay replay, LogRecord raw, InputSource source, Set<String> excluded) {

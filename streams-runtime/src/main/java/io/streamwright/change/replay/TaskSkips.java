@@ -17,9 +17,11 @@ import io.streamwright.task.fault.DeadLetterFacts;
 import io.streamwright.task.fault.DeadLetterFacts.Emission;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.SkipImpact;
+import io.streamwright.task.graph.CalledRecord;
 import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.TableOperator;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -78,11 +80,7 @@ final class TaskSkips implements SkipImpact {
         String derivation = derivationOf(at);
         add(headers, DeadLetterHeaders.DERIVATION, derivation);
         if (!derivation.isEmpty()) {
-            task.context()
-                    .derivations()
-                    .called()
-                    .filter(called -> !feed.calls().startsAtInput(called.node()))
-                    .ifPresent(called -> add(headers, DeadLetterHeaders.CALL, called.toText()));
+            task.context().derivations().called().ifPresent(called -> addCall(called, headers));
         }
         long lastEdit = replay.map(ReplayMark::lastEdit).orElse(feed.edits().lastEdit());
         add(headers, DeadLetterHeaders.EDIT, lastEdit == 0 ? "" : Long.toString(lastEdit));
@@ -112,6 +110,13 @@ final class TaskSkips implements SkipImpact {
         } else {
             // Behind the repartition topic, no task can tell whether the row has changed since.
             add(headers, DeadLetterHeaders.STATEFUL, String.join(",", lack.awaiting));
+        }
+    }
+
+    private void addCall(CalledRecord called, Headers headers) {
+        add(headers, DeadLetterHeaders.CALLS, task.context().callNames().routeTo(called.node()));
+        if (!feed.calls().startsAtInput(called.node())) {
+            add(headers, DeadLetterHeaders.CALL, Base64.getEncoder().encodeToString(called.saved()));
         }
     }
 

@@ -83,7 +83,13 @@ public final class DeadLetterHeaders {
     /** The derivation of the failed work, by which its calls keep their idempotency keys. Present if its task makes calls. */
     public static final String DERIVATION = OWN + "derivation";
 
-    /** The record that a call has got, if a replay must continue from there, since the input has had other effects. */
+    /** For a failure in or behind a call, the calls that have led to it, and then that call. A replay needs the same ones. */
+    public static final String CALLS = OWN + "calls";
+
+    /**
+     * The record that the last of those has got, in Base64, if a replay must continue from there, since the input has had other effects. It is
+     * {@link #OMITTED} if it did not fit.
+     */
     public static final String CALL = OWN + "call";
 
     /** Present for a {@link HeldRecord}. */
@@ -112,6 +118,9 @@ public final class DeadLetterHeaders {
      * key of a row whose update was not sent, and is empty behind the repartition topic. This header is part of the record.
      */
     public static final String NOTED = "__streamwright.noted";
+
+    /** No text in Base64. */
+    public static final String OMITTED = "-";
 
     /** The record is nothing but a row, which the next record of its key replaces. */
     public static final String ORDERED = "ordered";

@@ -69,8 +69,10 @@ enum DeadLetterForm {
                 headers.add(header);
             }
         }
-        if (loss != Loss.TEXT) {
-            headers.remove(DeadLetterHeaders.CALL);
+        if (loss != Loss.TEXT && !parts.text(DeadLetterHeaders.CALL).isEmpty()) {
+            // A replay must not take it for one that can start at its input.
+            headers.remove(DeadLetterHeaders.CALL)
+                    .add(DeadLetterHeaders.CALL, DeadLetterHeaders.OMITTED.getBytes(UTF_8));
         }
         if (loss == Loss.OLD_VALUE) {
             // Half an update must not be replayed. Without a holder, it is a derived result like any other.

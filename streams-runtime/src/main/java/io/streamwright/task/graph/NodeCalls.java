@@ -150,10 +150,6 @@ public final class NodeCalls {
                                 .toArray())));
     }
 
-    public boolean makesCalls(String node) {
-        return task.work().callsOf(node).isPresent();
-    }
-
     /** Gives a call the record that it had got from a replayed input, as a unit of work. No other node sees the input. */
     public void callAgain(Object id, CalledRecord called, RawInput input, Derivation derivation) {
         GraphNode call = node(called.node());

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
@@ -57,6 +58,7 @@ public final class TaskContext implements TransactionalState {
     private final Drops drops;
     private final long maxAheadMs;
     private final SubTopology subTopology;
+    private final Supplier<CallNames> callNames;
     private final Derivations derivations;
     private final TaskTime time = rollback.register(new TaskTime());
     private final Punctuations punctuations = rollback.register(new Punctuations());
@@ -89,6 +91,7 @@ public final class TaskContext implements TransactionalState {
         this.clock = environment.clock();
         this.cursor = new Cursor(environment.taskId());
         this.subTopology = subTopology;
+        this.callNames = Suppliers.memoize(() -> new CallNames(subTopology));
         this.shadowTopics = environment.configs().get(StreamsConfig.SHADOW_OF_CONFIG) == null
                 ? null
                 : new ShadowTopics(environment.applicationId());
@@ -322,6 +325,10 @@ public final class TaskContext implements TransactionalState {
 
     static LogRecord asRecord(RawInput input) {
         return new LogRecord(input.offset(), input.timestamp(), input.key(), input.value(), input.headers());
+    }
+
+    public CallNames callNames() {
+        return callNames.get();
     }
 
     /** Returns a node's name with its call site in user code. */

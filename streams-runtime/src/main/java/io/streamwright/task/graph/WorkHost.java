@@ -207,6 +207,11 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     }
 
     @Override
+    public Optional<String> placeOfUnnamedCall() {
+        return task.callNames().placeOf(node.name());
+    }
+
+    @Override
     public int nextOrdinal() {
         return task.derivations().nextOrdinal(node);
     }

@@ -43,6 +43,11 @@ public record CallOperator<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     @Override
+    public boolean isUnnamedCall() {
+        return options.name() == null;
+    }
+
+    @Override
     public Set<StoreBuilder<?>> stores() {
         return Set.of(Stores.keyValueStoreBuilder(
                 Stores.persistentKeyValueStore(store),

@@ -74,7 +74,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         this.options = operator.options();
         this.context = context;
         this.host = OperatorNotes.of(context).host();
-        this.codec = new RecordCodec<>(context, operator);
+        this.codec = new RecordCodec<>(context, operator, host);
         this.pending = new PendingRecords(
                 context.getStateStore(operator.store()),
                 row -> host.skipsWholeRecords() ? row.callId(options.hasIdempotencyKey()) : null);

@@ -26,12 +26,15 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     private final Deserializer<K> keyReader;
     private final Deserializer<V> valueReader;
     private final String store;
+    /** What the paths of results are computed from. A replay finds its idempotency keys by those. */
+    private final String name;
+
     private final String topic;
     /** Tells the idempotency keys from those of other operators and tasks; null if the calls have none. */
     private final @Nullable TopicPartition scope;
 
     @SuppressWarnings("unchecked") // the default serdes have no static type
-    RecordCodec(ProcessingContext context, CallOperator<K, V> operator) {
+    RecordCodec(ProcessingContext context, CallOperator<K, V> operator, OperatorWork.Host host) {
         Serde<K> keySerde = operator.keySerde();
         Serde<V> valueSerde = operator.valueSerde();
         Serde<K> keys = keySerde != null ? keySerde : (Serde<K>) context.keySerde();
@@ -42,6 +45,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
         this.keyReader = keys.deserializer();
         this.valueReader = values.deserializer();
         this.store = operator.store();
+        this.name = host.placeOfUnnamedCall().orElse(store);
         this.topic = context.applicationId() + "-" + operator.store() + "-changelog";
         this.scope = operator.options().hasIdempotencyKey()
                 ? new TopicPartition(topic, context.taskId().partition())
@@ -86,9 +90,9 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
 
     /** Returns the derivation of a record's result, which has the record's idempotency key. */
     Derivation derivationOfResult(PendingRow row) {
-        Derivation derivation = row.derivationOfResult(store);
+        Derivation derivation = row.derivationOfResult(name);
         TopicPartition changelog = scope;
-        return changelog == null ? derivation : derivation.withKey(() -> row.idempotencyKey(store, changelog));
+        return changelog == null ? derivation : derivation.withKey(() -> row.idempotencyKey(name, changelog));
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
@@ -117,7 +121,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     AsyncCall<K, V> call(PendingRow row, int attempt) {
-        return new Attempt<>(key(row), value(row), attempt, row, store, scope);
+        return new Attempt<>(key(row), value(row), attempt, row, name, scope);
     }
 
     private record Attempt<K extends @Nullable Object, V extends @Nullable Object>(
@@ -125,7 +129,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
             V value,
             int attempt,
             PendingRow row,
-            String store,
+            String name,
             @Nullable TopicPartition scope) implements AsyncCall<K, V> {
         @Override
         public String idempotencyKey() {
@@ -133,7 +137,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
                 throw new IllegalStateException(
                         "the call has no idempotency key; remove Async.withoutIdempotencyKey()");
             }
-            return row.idempotencyKey(store, scope);
+            return row.idempotencyKey(name, scope);
         }
     }
 }
