@@ -254,7 +254,7 @@ final class FillChoice {
                         || (hasOtherTables && matching.present(name).isUnnamed()));
         if (isProven && matching.keepsAllNames()) {
             report.warning("store " + name
-                    + " is rebuilt, because unnamed operators have swapped places or inputs. If an instance of the previous"
+                    + " is rebuilt, because an unnamed operator was replaced, or has swapped places or inputs. If an instance of the previous"
                     + " version still runs, stop all instances, and rebuild the store again by naming it");
         }
         return isProven || verdict == Matching.Verdict.RENUMBERED;

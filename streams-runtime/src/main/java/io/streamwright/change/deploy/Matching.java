@@ -212,7 +212,7 @@ final class Matching {
         return !former(store).fits(present(store));
     }
 
-    /** Describes the move of an operator from or to a store that both versions have, if its outputs show one. */
+    /** Describes how a store that both versions have gets another operator, if the outputs show that. */
     Optional<String> proofOfPassing(String store) {
         Set<String> own = former(store).outputs();
         if (!own.isEmpty() && reaches(now, store, own)) {
@@ -222,7 +222,20 @@ final class Matching {
                         now.keySet().stream().map(other -> move(store, other)),
                         before.keySet().stream().map(other -> move(other, store)))
                 .flatMap(Optional::stream)
-                .findFirst();
+                .findFirst()
+                .or(() -> replacement(former(store), present(store)));
+    }
+
+    /** Other outputs alone can be renamed ones, and another method alone can compute the same table. */
+    private Optional<String> replacement(StoreOperator former, StoreOperator present) {
+        if (!hasOnlyOtherOutputs(former, present)
+                || graph.tables().ofStore(present.store()).isEmpty()) {
+            return Optional.empty();
+        }
+        return former.method().flatMap(old -> present.method()
+                .filter(method -> !method.equals(old))
+                .map(method -> "the " + old + " that wrote " + former.outputs() + " had it, and now the " + method
+                        + " that writes " + present.outputs() + " has it"));
     }
 
     private Optional<String> move(String from, String to) {

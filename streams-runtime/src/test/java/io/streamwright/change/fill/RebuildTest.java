@@ -18,6 +18,7 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KGroupedTable;
+import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -46,6 +47,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -225,6 +227,62 @@ final class RebuildTest extends VersionsFixture {
 
         assertThat(warningsOf(tallies("b"))).contains("has the rows of another operator if");
         assertThat(table("b")).isEqualTo("{ann=2}");
+    }
+
+    @Test
+    void unnamedSumOfATableIsReplacedByACountWithAnotherOutput_isRebuilt() {
+        Function<StreamsBuilder, KGroupedTable<String, String>> grouped =
+                builder -> orders(builder).groupBy((_, order) -> KeyValue.pair("all", order));
+        run(builder -> to(
+                "a",
+                grouped.apply(builder)
+                        .aggregate(
+                                () -> 0L,
+                                (_, order, total) -> total + order.length(),
+                                (_, order, total) -> total - order.length(),
+                                Materialized.with(null, Serdes.Long()))));
+        harness.write("orders", "o2", "ann bob");
+
+        run(builder -> to("b", grouped.apply(builder).count()));
+
+        assertThat(List.of(table("a"), table("b"))).containsExactly("{all=7}", "{all=2}");
+    }
+
+    @Test
+    void unnamedSumOfAStreamIsReplacedByACountWithAnotherOutput_isRefusedUntilTheCountHasAName() {
+        harness.write("events", "ann", "xxx");
+        run(builder -> to("a", sumOfEvents(builder, String::length)));
+        harness.write("events", "ann", "xxx");
+
+        assertThatThrownBy(() -> run(tallies("b")))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContainingAll(
+                        "has passed to another operator", "aggregate that wrote [a]", "count that writes [b]");
+
+        run(tallies("b:named"));
+
+        assertThat(table("b")).isEqualTo("{ann=1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b:" + FIRST_STORE})
+    void unnamedAggregateIsRewrittenAsACount_keepsItsRowsWithItsOutputOrItsStoreName(String count) {
+        harness.write("events", "ann", "x");
+        run(builder -> to("a", sumOfEvents(builder, _ -> 1)));
+        harness.write("events", "ann", "x");
+
+        run(tallies(count));
+
+        assertThat(table(count.substring(0, 1))).isEqualTo("{ann=2}");
+    }
+
+    private static KTable<String, Long> sumOfEvents(StreamsBuilder builder, ToLongFunction<String> amount) {
+        return builder.<String, String>stream("events")
+                .groupByKey()
+                .aggregate(
+                        () -> 0L,
+                        (_, event, total) -> total + amount.applyAsLong(event),
+                        Materialized.with(null, Serdes.Long()));
     }
 
     @Test
