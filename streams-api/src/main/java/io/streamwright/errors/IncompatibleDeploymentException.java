@@ -7,8 +7,7 @@ package io.streamwright.errors;
  * <p>Besides the common changes in docs/change/deployment.md, these are refused:
  *
  * <ul>
- *   <li>A {@code toTable} that has written an output without a store gets one, as it does if you aggregate or join it. Other new stores of
- *       {@code toTable} get a warning.
+ *   <li>A {@code toTable} gets a new store, as it does if you aggregate or join it, and some of its input is already consumed.
  *   <li>A store that a stream or processor feeds returns after it has missed input.
  *   <li>Combining is switched on or off before its repartition topic is empty.
  *   <li>A changelog was deleted or recreated, or logging is enabled for a persistent store that had none.

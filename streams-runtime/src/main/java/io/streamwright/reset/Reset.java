@@ -107,6 +107,9 @@ final class Reset {
         notes.addAll(inputs.checkWhole(Maps.transformValues(
                 starts, start -> options.from().kind() == StartingPoint.Kind.EARLIEST ? 0L : start)));
         notes.addAll(inputs.checkLoaded(starts));
+        if (options.internalTopics().isEmpty()) { // after a partial reset, the next start fills or refuses a table
+            inputs.checkTablesOfUnmoved(Sets.union(Inventory.topicsOf(starts.keySet()), options.intermediateTopics()));
+        }
         checkOwnInput(starts);
         inputs.checkOwnGlobals(inventory.recorded(), starts);
         checkHistory();

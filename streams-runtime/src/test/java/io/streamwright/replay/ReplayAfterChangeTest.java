@@ -251,7 +251,7 @@ final class ReplayAfterChangeTest {
     @Test
     void resetHasEmptiedTheTable_replayLeavesItsEarlierUpdatesOut() throws InterruptedException {
         skip("selector", totals("mapped", "total"), "c", "100");
-        ApplicationReset.of(settings).run();
+        ApplicationReset.of(settings).accepting("partial-input:in").run();
         harness.write("in", "a", "1");
 
         replay();
@@ -264,7 +264,7 @@ final class ReplayAfterChangeTest {
     void resetHasEmptiedTheTable_commandWarnsOfUpdatesWithoutNotes() throws InterruptedException {
         hasNotes = false;
         skip("selector", totals("mapped", "total"), "c", "100");
-        ApplicationReset.of(settings).run();
+        ApplicationReset.of(settings).accepting("partial-input:in").run();
 
         replay();
 

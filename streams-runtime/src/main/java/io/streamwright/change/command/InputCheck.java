@@ -190,6 +190,26 @@ public final class InputCheck {
                 .toList();
     }
 
+    /** Asks about the tables that would lose their rows, because they start empty and their input keeps its offsets. */
+    public void checkTablesOfUnmoved(Set<String> moved) {
+        Map<String, StateDescription> stores = inventory.deployment().descriptions();
+        InputReaders readers = InputReaders.in(stores, Map.of());
+        Set<String> consumed = Inventory.topicsOf(Maps.filterValues(inventory.inputOffsets(), offset -> offset.offset() > 0).keySet());
+        Set<String> writtenAgain = moved.isEmpty() ? Set.of() : inventory.recorded().outputs();
+        for (String input : new TreeSet<>(Sets.difference(consumed, Sets.union(moved, writtenAgain)))) {
+            Set<String> tables = Sets.filter(
+                    readers.storesOn(input, InputUse.ROWS),
+                    name -> !requireNonNull(stores.get(name)).topic().equals(input));
+            if (!tables.isEmpty()) {
+                check.askAbout(
+                        Question.PARTIAL_INPUT,
+                        input,
+                        "input " + input + " keeps its offsets, so the tables " + tables
+                                + " would lack its rows, and joins would not find them. Read it again with --to-earliest. If they may start empty");
+            }
+        }
+    }
+
     /** Returns a warning for each store that would load records which the stores behind it never get, if those start empty at some offsets. */
     public List<String> checkLoaded(Map<TopicPartition, Long> starts) {
         Map<String, StateDescription> stores = inventory.deployment().descriptions();

@@ -105,16 +105,6 @@ final class GraphAnalysis {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the outputs of each {@code toTable} that has no store, and reads one of some inputs. */
-    Set<String> outputsOfUnstoredTablesOn(Set<String> inputs) {
-        return tables.all().stream()
-                .filter(table -> table.kind() == TableOperator.Kind.TO_TABLE
-                        && table.store().isEmpty()
-                        && !Collections.disjoint(inputsBefore(table.node()), inputs))
-                .flatMap(table -> outputsBehind(table.node()).stream())
-                .collect(Collectors.toSet());
-    }
-
     StoreOperator operatorOf(String store, StateDescription record) {
         Optional<TableOperator> table = tables.ofStore(store);
         Set<String> users = nodesByStore.get(store);

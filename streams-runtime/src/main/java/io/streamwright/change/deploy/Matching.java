@@ -300,16 +300,6 @@ final class Matching {
                 .toList();
     }
 
-    /** Returns whether the outputs of a {@code toTable} with a store show that it has run without one. */
-    boolean hadNoStore(TableOperator table) {
-        Set<String> inputs = graph.inputsBefore(table.node());
-        Set<String> outputs =
-                Sets.difference(graph.outputsBehind(table.node()), graph.outputsOfUnstoredTablesOn(inputs));
-        return recorded.graph()
-                .filter(former -> !Collections.disjoint(former.outputsOfUnstoredTablesOn(inputs), outputs))
-                .isPresent();
-    }
-
     /** Returns whether instances of the previous deployment have the same stores, so that the group admits them. */
     boolean keepsAllNames() {
         return before.keySet().equals(now.keySet());

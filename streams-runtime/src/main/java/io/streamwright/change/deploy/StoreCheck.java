@@ -122,22 +122,23 @@ record StoreCheck(
                             + Advice.howToName(now));
         } else {
             table.filter(own -> own.kind() == TableOperator.Kind.TO_TABLE)
-                    .ifPresent(own -> checkNewStoreOfToTable(name, own));
+                    .ifPresent(own -> checkNewStoreOfToTable(name, now, own));
         }
     }
 
-    private void checkNewStoreOfToTable(String name, TableOperator table) {
+    private void checkNewStoreOfToTable(String name, StateDescription now, TableOperator table) {
         Set<String> inputs = matching.graph().inputsBefore(table.node());
         if (Collections.disjoint(
                 new Flow(declared.topology()).to(Set.of(table.node())),
                 facts.consumed().keySet())) {
             return;
         }
-        if (matching.hadNoStore(table)) {
+        // Without a changelog or a record, nothing shows that the store is new. Kafka Streams may have left it on the disks.
+        if (now.hasOwnChangelog() || !facts.recorded().isEmpty()) {
             report.incompatible(
-                    Kind.STATE,
+                    Kind.OUTDATED,
                     name,
-                    "its toTable has run without a store, so the table would lack the rows of " + inputs
+                    "it is a new store of a toTable, so it would lack the rows of " + inputs
                             + " that were already consumed. To get them, " + Advice.RECOMPUTE);
         } else {
             report.doubtful(

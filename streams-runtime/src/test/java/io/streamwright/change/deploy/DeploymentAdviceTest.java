@@ -29,6 +29,7 @@ import io.streamwright.state.WindowBytesStoreSupplier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -154,7 +155,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
         }
         harness.write("orders", "o2", "bob ann");
 
-        assertRefused(latestOrders(true), "its toTable has run without a store", RESET);
+        assertRefused(latestOrders(true), "it is a new store of a toTable", RESET);
         reset("orders");
         run(latestOrders(true));
 
@@ -162,29 +163,118 @@ final class DeploymentAdviceTest extends VersionsFixture {
     }
 
     @Test
-    void earlierReleaseMayHaveRunToTableWithoutAStore_warns() {
+    void earlierReleaseHasRunToTableWithoutAStore_isRefused() {
         run(latestOrders(false));
         rewriteRecords(EarlierState::of);
 
-        assertThat(warningsOf(latestOrders(true))).contains("is not filled with the rows of [orders]", RESET);
+        assertRefused(latestOrders(true), "would lack the rows of [orders]", RESET);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void toTableIsNew_startsEmptyWithAWarning(boolean replacesAnother) {
+    void toTableIsNewBehindConsumedInput_isRefusedUnlessAccepted(boolean replacesAnother) {
         run(latestOrders(false));
         harness.write("orders", "o2", "ann bob");
 
-        String warnings = warningsOf(builder -> {
+        Consumer<StreamsBuilder> version = builder -> {
             KStream<String, String> orders = builder.stream("orders");
             if (!replacesAnother) {
                 orders.toTable().toStream().to("a");
             }
             to("b", orders.toTable(Materialized.as("later")));
-        });
+        };
 
-        assertThat(warnings).contains("store later is not filled");
+        assertRefused(version, "outdated:later", RESET);
+        run(version, "deployment.accepted.changes", "outdated:later");
+
         assertThat(table("b")).isEqualTo("{o2=ann bob}");
+    }
+
+    @Test
+    void toTableIsNewOnAnInputThatWasNotRead_getsAllRows() {
+        run(latestOrders(false));
+
+        run(latestOrders(false)
+                .andThen(builder ->
+                        to("b", builder.<String, String>stream("cities").toTable(Materialized.as("later")))));
+
+        assertThat(table("b")).isEqualTo("{ann=rome, bob=oslo}");
+    }
+
+    @Test
+    void resetKeepsTheOffsetsOfATable_isRefused_andItsRemedyFindsTheRows() {
+        run(DeploymentAdviceTest::eventsWithCities);
+        ApplicationReset reset = ApplicationReset.of(harness.settings());
+
+        for (ApplicationReset keepingCities : List.of(reset, reset.reading(Set.of("events"), StartingPoint.earliest()))) {
+            assertThatThrownBy(keepingCities::run)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("[homes]", "--to-earliest", "partial-input:cities");
+        }
+        reset("cities");
+        run(DeploymentAdviceTest::eventsWithCities);
+        harness.write("events", "ann", "x");
+        run(DeploymentAdviceTest::eventsWithCities);
+
+        assertThat(table("a")).isEqualTo("{ann=rome}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resetLeavesOutTheRowsOfATableAsItsUserHasChosen_tableStartsEmpty(boolean choosesAStart) {
+        run(DeploymentAdviceTest::eventsWithCities);
+        ApplicationReset reset = ApplicationReset.of(harness.settings());
+
+        (choosesAStart ? reset.readingAllInputs(StartingPoint.latest()) : reset.accepting("partial-input:cities")).run();
+        harness.write("events", "ann", "x");
+        run(DeploymentAdviceTest::eventsWithCities);
+
+        assertThat(table("a")).isEqualTo("{ann=none}");
+    }
+
+    @Test
+    void resetKeepsTheOffsetsOfATableThatIsLoadedFromItsTopic_runsUnasked() {
+        String[] reusing = {"topology.optimization", "reuse.ktable.source.topics"};
+        run(DeploymentAdviceTest::eventsWithCities, reusing);
+
+        ApplicationReset.of(harness.settings()).run();
+        harness.write("events", "ann", "x");
+        run(DeploymentAdviceTest::eventsWithCities, reusing);
+
+        assertThat(table("a")).isEqualTo("{ann=rome}");
+    }
+
+    @Test
+    void resetKeepsTheOffsetsOfATableThatTheApplicationWritesAgain_runsUnasked() {
+        Consumer<StreamsBuilder> version = builder -> {
+            builder.stream("orders").to("a");
+            to("b", builder.table("a", Materialized.as("copy")));
+        };
+        run(version);
+
+        reset("orders");
+        run(version);
+
+        assertThat(harness.read("b")).containsExactly("o1=bob ann@0", "o1=bob ann@0");
+    }
+
+    @Test
+    void toTableWithoutAChangelogHasRunWithoutARecord_mayHaveItsRows_andOnlyWarns() {
+        run(builder -> builder.stream("orders").to("a"));
+
+        String warnings = warningsOf(builder -> builder.<String, String>stream("orders")
+                .toTable(Materialized.<String, String>as(Stores.persistentKeyValueStore("latest"))
+                        .withLoggingDisabled()));
+
+        assertThat(warnings).contains("is not filled with the rows of [orders]", RESET);
+    }
+
+    private static void eventsWithCities(StreamsBuilder builder) {
+        builder.<String, String>stream("events")
+                .leftJoin(
+                        builder.<String, String>table("cities", Materialized.as("homes")),
+                        (_, city) -> Objects.requireNonNullElse(city, "none"))
+                .to("a");
     }
 
     @ParameterizedTest
@@ -201,7 +291,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
                             .to("a");
                     orders.toTable().toStream().to("b");
                 },
-                "store latest: its toTable has run without a store");
+                "store latest: it is a new store of a toTable");
     }
 
     @Test
