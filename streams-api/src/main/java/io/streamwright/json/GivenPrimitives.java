@@ -1,5 +1,6 @@
 package io.streamwright.json;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -13,6 +14,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import com.google.common.base.Defaults;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects an object whose primitive field would become 0 or false, only because the JSON has null or nothing for it.
  *
- * <p>An absent field is accepted if its class gives it another default, or omits defaults by {@link JsonInclude}.
+ * <p>An absent field is accepted if its class gives it another default, ignores it, or omits defaults by {@link JsonInclude}.
  */
 final class GivenPrimitives extends BeanDeserializerModifier {
     private static final long serialVersionUID = 1L;
@@ -81,8 +83,25 @@ final class GivenPrimitives extends BeanDeserializerModifier {
                 throws JsonMappingException {
             JsonDeserializer<?> standard =
                     context.handleSecondaryContextualization(_delegatee, property, context.constructType(type));
+            DeserializationConfig config = context.getConfig();
             return new Primitive(
-                    standard, type, property != null && omitsDefaults(inclusionOf(property, context.getConfig())));
+                    standard,
+                    type,
+                    property != null && (omitsDefaults(inclusionOf(property, config)) || isIgnored(property, config)));
+        }
+
+        /** An ignored component of a record is still a parameter of its constructor, and no input can give it a value. */
+        private static boolean isIgnored(BeanProperty property, DeserializationConfig config) {
+            if (!(property.getMember() instanceof AnnotatedParameter parameter)) {
+                return false;
+            }
+            BeanDescription owner = config.introspect(config.constructType(parameter.getDeclaringClass()));
+            JsonIgnoreProperties.Value listed =
+                    config.getDefaultPropertyIgnorals(owner.getBeanClass(), owner.getClassInfo());
+            return owner.findProperties().stream()
+                            .noneMatch(read -> read.getName().equals(property.getName()))
+                    || owner.getIgnoredPropertyNames().contains(property.getName())
+                    || (listed != null && listed.findIgnoredForDeserialization().contains(property.getName()));
         }
 
         private static JsonInclude.Value inclusionOf(BeanProperty property, DeserializationConfig config) {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -34,6 +36,15 @@ final class GivenPrimitivesTest {
     record PartlySparse(
             long cents,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int count) {}
+
+    @JsonIgnoreProperties("rank")
+    record Annotated(
+            long cents,
+            @JsonIgnore int cached,
+            int rank,
+
+            @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+            boolean paid) {}
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
     @JsonSubTypes(@JsonSubTypes.Type(value = Bean.class, name = "bean"))
@@ -123,6 +134,7 @@ final class GivenPrimitivesTest {
                 Arguments.of(Basket.class, "{'codes':[1,null]}", "field codes"),
                 Arguments.of(Sparse.class, "{'cents':null}", "field cents"),
                 Arguments.of(PartlySparse.class, "{'count':1}", "field cents"),
+                Arguments.of(Annotated.class, "{}", "field cents"),
                 Arguments.of(Event.class, "{'type':'bean'}", "no value for cents"),
                 Arguments.of(Event.class, "{'retries':1,'type':'bean'}", "no value for cents"),
                 Arguments.of(Built.class, "{'retries':1}", "no value for cents"),
@@ -147,6 +159,8 @@ final class GivenPrimitivesTest {
                 Arguments.of(Sparse.class, "{}"),
                 Arguments.of(PartlySparse.class, "{'cents':5}"),
                 Arguments.of(SparseBean.class, "{}"),
+                Arguments.of(Annotated.class, "{'cents':5}"),
+                Arguments.of(Annotated.class, "{'cents':5,'paid':true}"),
                 Arguments.of(Event.class, "{'type':'bean','cents':0,'new':{'a':[1]}}"),
                 Arguments.of(Event.class, "{'amount':9007199254740993.0,'type':'bean'}"),
                 Arguments.of(Built.class, "{'cents':0}"),
