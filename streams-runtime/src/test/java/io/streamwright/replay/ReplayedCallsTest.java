@@ -258,6 +258,44 @@ final class ReplayedCallsTest {
         assertThat(Set.copyOf(keysByCall.get(before + " b"))).hasSize(1);
     }
 
+    /** Returns a version that calls behind some steps, none of which has a name. */
+    private StreamsBuilder chargeBehind(String steps) {
+        var version = new StreamsBuilder();
+        KStream<String, String> stream = version.stream("in", Consumed.with(Serdes.String(), Serdes.String()));
+        for (String step : steps.split(" ", -1)) {
+            stream = switch (step) {
+                case "filter" -> stream.filter((_, _) -> true);
+                case "repartition" -> stream.repartition(Repartitioned.with(Serdes.String(), Serdes.String()));
+                case "delay" ->
+                    stream.delay(Delayed.<String, String>inWallClockTime(Duration.ofMillis(1))
+                            .withSerdes(Serdes.String(), Serdes.String()));
+                default -> throw new IllegalArgumentException(step);
+            };
+        }
+        call("charge", "a", stream);
+        return version;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "filter, repartition",
+        "filter, delay",
+        "delay, delay delay",
+        "delay, filter delay",
+        "delay delay, filter delay delay"
+    })
+    void wayToTheCallHasOtherDelaysOrTopics_deadLetterWaitsUntilItIsBack(String before, String after) {
+        failOnceAndQueueTheReplay(chargeBehind(before));
+
+        run(chargeBehind(after), () -> statuses().contains(DeadLetter.Status.WAITING) || hasCalls(2, "charge a"));
+
+        assertMadeOnce("charge a");
+        assertThat(statuses()).containsExactly(DeadLetter.Status.WAITING);
+        assertThat(DeadLetterQueue.of(settings("record")).replay(_ -> true)).isEqualTo(1);
+        run(chargeBehind(before), () -> hasCalls(2, "charge a"));
+        assertThat(Set.copyOf(keysByCall.get("charge a"))).hasSize(1);
+    }
+
     @Test
     void onlyCallWasRemoved_replayStartsAtTheInput() {
         failOnceAndQueueTheReplay(version(false, 0, "charge"));
@@ -332,6 +370,20 @@ final class ReplayedCallsTest {
 
         assertKeysAreKept("record", "charge a");
         assertThat(topics).containsExactly("in");
+    }
+
+    @Test
+    void recordHasPassedTheGracePeriodWithoutWaiting_isReplayedWithItsKey() {
+        harness.createTopic("prices", 1);
+        KTable<String, String> prices = builder.table(
+                "prices",
+                Consumed.with(Serdes.String(), Serdes.String()),
+                Materialized.as(Stores.persistentVersionedKeyValueStore("prices", Duration.ofDays(1))));
+        Joined<String, String, String> joined = Joined.with(Serdes.String(), Serdes.String(), Serdes.String());
+        harness.write("in", null, "b");
+        call("charge", "b", input.leftJoin(prices, (order, _) -> order, joined.withGracePeriod(Duration.ZERO)));
+
+        assertKeysAreKept("record", "charge b");
     }
 
     @Test

@@ -3,13 +3,16 @@ package io.streamwright.change.replay;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.DelaysRecords.Cause;
 import io.streamwright.topology.FansOut;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.TopologyNode;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -49,6 +52,22 @@ final class CallPaths {
     /** Returns whether a call is one of some nodes, or behind one in its task. */
     boolean isBehind(Set<String> gates, String call) {
         return flow.to(Set.of(call)).stream().anyMatch(gates::contains);
+    }
+
+    /** Returns whether a node leads to a call, with no {@code delay} between them. */
+    boolean leadsWithoutDelay(String start, String call) {
+        Set<String> way = Sets.intersection(flow.from(start), flow.to(Set.of(call)));
+        return way.contains(call) && way.stream().noneMatch(name -> !name.equals(start) && waitsFor(Cause.TIMER, name));
+    }
+
+    /** Returns whether no task makes calls. A call that one task has lost may have moved behind a repartition. */
+    boolean hasNone() {
+        return nodes.keySet().stream().noneMatch(name -> waitsFor(Cause.CALL, name));
+    }
+
+    private boolean waitsFor(Cause cause, String name) {
+        return nodes.get(name) instanceof ProcessorNode processor
+                && processor.work().delay().equals(Optional.of(cause));
     }
 
     /** A call that is made again keeps its idempotency key, and a join with a table has only that table's stores. */

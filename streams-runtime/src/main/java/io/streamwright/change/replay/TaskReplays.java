@@ -498,20 +498,31 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     /** Returns whether the calls of a replay have changed so that it would repeat work, or give a call a second idempotency key. */
     private boolean lacksItsCalls(Replay replay) {
-        Optional<String> route =
-                replay.calls().filter(calls -> context.callNames().endOf(calls).isEmpty());
-        if (route.isEmpty()
-                || (replay.calledRecord().isEmpty() && !context.work().makesCalls())) {
+        Optional<String> route = replay.calls();
+        if (route.isEmpty()) {
+            return false;
+        }
+        Optional<String> call = context.callNames().endOf(route.get());
+        boolean isKept = replay.calledRecord().isPresent()
+                ? call.isPresent()
+                : call.map(end -> reachesAsBefore(replay, end)).orElseGet(feed.calls()::hasNone);
+        if (isKept) {
             return false;
         }
         if (lackedCalls.add(route.get())) {
             LOG.warn(
-                    "task {} leaves dead letters waiting that have failed at the calls [{}], which it no longer has in that order. Replay them"
-                            + " with those calls, or write their records to the input again, which repeats all their work (logged once)",
+                    "task {} leaves dead letters waiting that have failed at the calls [{}], which it no longer has in that order and behind the same"
+                            + " delays. Replay them with the former operators, or write their records to the input again, which repeats all their work (logged once)",
                     context.environment().taskId(),
                     route.get());
         }
         return true;
+    }
+
+    /** A replay starts at the last store in which its record has waited. Behind a further delay, the call would get a new idempotency key. */
+    private boolean reachesAsBefore(Replay replay, String call) {
+        return (replay.holder().isEmpty() || nodes.holderOf(replay.holder()).isPresent())
+                && feed.calls().leadsWithoutDelay(startOf(replay), call);
     }
 
     private Unit process(Replay replay, LogRecord raw, InputSource source, Set<String> excluded) {
