@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param nonce a random number; 0 if the work derives from a record of a source topic, whose offset identifies it
  * @param path a hash of the calls and timers between the input and the work. Unlike the nonce, it is the same after a rollback.
  * @param replay tells the work of a replay from the earlier work on its record; 0 outside a replay
- * @param keys the idempotency keys that calls have been given, by the paths of their results. Most work never needs them
+ * @param keys the idempotency keys that calls have been given, by a hash of each call. Most work never needs them
  */
 public record Derivation(long nonce, long path, long replay, Supplier<Map<Long, String>> keys) {
     public Derivation(long nonce, long path) {
@@ -38,16 +38,16 @@ public record Derivation(long nonce, long path, long replay, Supplier<Map<Long, 
         return new Derivation(nonce, path, newReplay, keys);
     }
 
-    /** Returns a copy that also has the idempotency key of the call whose result has this path. */
-    public Derivation withKey(Supplier<String> key) {
+    /** Returns a copy that also has the idempotency key of a call. */
+    public Derivation withKey(long call, Supplier<String> key) {
         return new Derivation(nonce, path, replay, () -> {
             Map<Long, String> all = new LinkedHashMap<>(keys.get());
-            all.put(path, key.get());
+            all.put(call, key.get());
             return all;
         });
     }
 
-    /** Returns the stored form: the nonce, the path, the replay, and each key after its path, with blanks between. */
+    /** Returns the stored form: the nonce, the path, the replay, and each key after its call, with blanks between. */
     public String toText() {
         return nonce + " " + path + " " + replay
                 + keys.get().entrySet().stream()

@@ -266,6 +266,16 @@ final class ReplayedCallsTest {
             stream = switch (step) {
                 case "filter" -> stream.filter((_, _) -> true);
                 case "repartition" -> stream.repartition(Repartitioned.with(Serdes.String(), Serdes.String()));
+                case "flatMap" -> stream.flatMapValues(value -> List.of("first", value));
+                case "grace" ->
+                    stream.leftJoin(
+                            version.table(
+                                    "prices",
+                                    Consumed.with(Serdes.String(), Serdes.String()),
+                                    Materialized.as(Stores.persistentVersionedKeyValueStore("prices", Duration.ofDays(1)))),
+                            (order, _) -> order,
+                            Joined.with(Serdes.String(), Serdes.String(), Serdes.String())
+                                    .withGracePeriod(Duration.ZERO));
                 case "delay" ->
                     stream.delay(Delayed.<String, String>inWallClockTime(Duration.ofMillis(1))
                             .withSerdes(Serdes.String(), Serdes.String()));
@@ -280,11 +290,14 @@ final class ReplayedCallsTest {
     @CsvSource({
         "filter, repartition",
         "filter, delay",
+        "filter, flatMap",
+        "filter, grace",
         "delay, delay delay",
         "delay, filter delay",
         "delay delay, filter delay delay"
     })
-    void wayToTheCallHasOtherDelaysOrTopics_deadLetterWaitsUntilItIsBack(String before, String after) {
+    void wayToTheCallHasChanged_deadLetterWaitsUntilItIsBack(String before, String after) {
+        harness.createTopic("prices", 1);
         failOnceAndQueueTheReplay(chargeBehind(before));
 
         run(chargeBehind(after), () -> statuses().contains(DeadLetter.Status.WAITING) || hasCalls(2, "charge a"));
@@ -294,6 +307,16 @@ final class ReplayedCallsTest {
         assertThat(DeadLetterQueue.of(settings("record")).replay(_ -> true)).isEqualTo(1);
         run(chargeBehind(before), () -> hasCalls(2, "charge a"));
         assertThat(Set.copyOf(keysByCall.get("charge a"))).hasSize(1);
+    }
+
+    /** Dead letters of that release have no keys, so their replays compute them again. */
+    @Test
+    void callIsBehindAnUnnamedOne_hasTheKeyOfRelease1daf23ee() {
+        harness.write("in", "ann", "a");
+
+        run(version(false, 0, "?reserve", "?pay"), () -> hasCalls(1, "?pay b"));
+
+        assertThat(keysByCall.get("?pay b")).containsExactly("d0c72133035adfe77a78de1fa0ecfd51");
     }
 
     @Test

@@ -511,18 +511,18 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         }
         if (lackedCalls.add(route.get())) {
             LOG.warn(
-                    "task {} leaves dead letters waiting that have failed at the calls [{}], which it no longer has in that order and behind the same"
-                            + " delays. Replay them with the former operators, or write their records to the input again, which repeats all their work (logged once)",
+                    "task {} leaves dead letters waiting that have failed at the calls [{}], which it no longer has in that order and behind such"
+                            + " steps as before. Replay them with the former operators, or write their records to the input again, which repeats all their work (logged once)",
                     context.environment().taskId(),
                     route.get());
         }
         return true;
     }
 
-    /** A replay starts at the last store in which its record has waited. Behind a further delay, the call would get a new idempotency key. */
+    /** A replay starts at the last store in which its record has waited. Behind a further store or a fan-out, the call would get a new idempotency key. */
     private boolean reachesAsBefore(Replay replay, String call) {
         return (replay.holder().isEmpty() || nodes.holderOf(replay.holder()).isPresent())
-                && feed.calls().leadsWithoutDelay(startOf(replay), call);
+                && feed.calls().leadsStraight(startOf(replay), call);
     }
 
     private Unit process(Replay replay, LogRecord raw, InputSource source, Set<String> excluded) {

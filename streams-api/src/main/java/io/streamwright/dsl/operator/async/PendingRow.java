@@ -219,16 +219,21 @@ record PendingRow(
         return derivation != null ? derivation : new Derivation(0, sequence);
     }
 
-    Derivation derivationOfResult(String operator) {
+    /** The path is part of the keys of later calls, so it must never change for the same store. */
+    Derivation derivationOfResult(String store) {
         Derivation own = ownDerivation();
         Hasher path = Hashing.murmur3_128().newHasher().putLong(own.path()).putInt(ordinal);
-        return own.withPath(path.putUnencodedChars(operator).hash().asLong());
+        return own.withPath(path.putUnencodedChars(store).hash().asLong());
+    }
+
+    /** Returns the hash under which a derivation keeps this record's key. Unlike the path, it does not depend on generated names. */
+    long placeOfKey(String operator) {
+        return Hashing.murmur3_128().newHasher().putInt(ordinal).putUnencodedChars(operator).hash().asLong();
     }
 
     /** Returns the key that the record had before its replay, if that is known, and otherwise a new one. */
     String idempotencyKey(String operator, TopicPartition changelog) {
-        Derivation ofResult = derivationOfResult(operator);
-        String kept = ofResult.keys().get().get(ofResult.path());
+        String kept = ownDerivation().keys().get().get(placeOfKey(operator));
         return kept != null ? kept : hash(changelog);
     }
 

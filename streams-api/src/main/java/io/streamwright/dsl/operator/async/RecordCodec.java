@@ -26,7 +26,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     private final Deserializer<K> keyReader;
     private final Deserializer<V> valueReader;
     private final String store;
-    /** What the paths of results are computed from. A replay finds its idempotency keys by those. */
+    /** What a replay finds the idempotency keys of this operator by. */
     private final String name;
 
     private final String topic;
@@ -90,9 +90,9 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
 
     /** Returns the derivation of a record's result, which has the record's idempotency key. */
     Derivation derivationOfResult(PendingRow row) {
-        Derivation derivation = row.derivationOfResult(name);
+        Derivation derivation = row.derivationOfResult(store);
         TopicPartition changelog = scope;
-        return changelog == null ? derivation : derivation.withKey(() -> row.idempotencyKey(name, changelog));
+        return changelog == null ? derivation : derivation.withKey(row.placeOfKey(name), () -> row.idempotencyKey(name, changelog));
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
