@@ -272,7 +272,8 @@ final class ReplayedCallsTest {
                             version.table(
                                     "prices",
                                     Consumed.with(Serdes.String(), Serdes.String()),
-                                    Materialized.as(Stores.persistentVersionedKeyValueStore("prices", Duration.ofDays(1)))),
+                                    Materialized.as(
+                                            Stores.persistentVersionedKeyValueStore("prices", Duration.ofDays(1)))),
                             (order, _) -> order,
                             Joined.with(Serdes.String(), Serdes.String(), Serdes.String())
                                     .withGracePeriod(Duration.ZERO));

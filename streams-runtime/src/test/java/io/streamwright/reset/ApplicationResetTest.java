@@ -87,9 +87,13 @@ final class ApplicationResetTest {
                 }
             }
 
-            assertThat(ApplicationReset.of(settings(address, "shop")).accepting("partial-input:" + input).plan().deletedTopics())
+            assertThat(ApplicationReset.of(settings(address, "shop"))
+                            .accepting("partial-input:" + input)
+                            .plan()
+                            .deletedTopics())
                     .containsExactly("shop-archive-index-changelog");
-            assertThat(ApplicationReset.of(settings(address, "shop-archive")).accepting("partial-input:" + input)
+            assertThat(ApplicationReset.of(settings(address, "shop-archive"))
+                            .accepting("partial-input:" + input)
                             .plan()
                             .deletedTopics())
                     .containsExactly("shop-archive-rows-changelog");

@@ -194,8 +194,11 @@ public final class InputCheck {
     public void checkTablesOfUnmoved(Set<String> moved) {
         Map<String, StateDescription> stores = inventory.deployment().descriptions();
         InputReaders readers = InputReaders.in(stores, Map.of());
-        Set<String> consumed = Inventory.topicsOf(Maps.filterValues(inventory.inputOffsets(), offset -> offset.offset() > 0).keySet());
-        Set<String> writtenAgain = moved.isEmpty() ? Set.of() : inventory.recorded().outputs();
+        Set<String> consumed =
+                Inventory.topicsOf(Maps.filterValues(inventory.inputOffsets(), offset -> offset.offset() > 0)
+                        .keySet());
+        Set<String> writtenAgain =
+                moved.isEmpty() ? Set.of() : inventory.recorded().outputs();
         for (String input : new TreeSet<>(Sets.difference(consumed, Sets.union(moved, writtenAgain)))) {
             Set<String> tables = Sets.filter(
                     readers.storesOn(input, InputUse.ROWS),

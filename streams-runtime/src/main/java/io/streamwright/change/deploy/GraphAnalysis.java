@@ -16,7 +16,6 @@ import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
 import io.streamwright.topology.TopicRef;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

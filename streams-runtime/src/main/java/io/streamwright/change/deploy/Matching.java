@@ -232,10 +232,11 @@ final class Matching {
                 || graph.tables().ofStore(present.store()).isEmpty()) {
             return Optional.empty();
         }
-        return former.method().flatMap(old -> present.method()
-                .filter(method -> !method.equals(old))
-                .map(method -> "the " + old + " that wrote " + former.outputs() + " had it, and now the " + method
-                        + " that writes " + present.outputs() + " has it"));
+        return former.method()
+                .flatMap(old -> present.method()
+                        .filter(method -> !method.equals(old))
+                        .map(method -> "the " + old + " that wrote " + former.outputs() + " had it, and now the "
+                                + method + " that writes " + present.outputs() + " has it"));
     }
 
     private Optional<String> move(String from, String to) {

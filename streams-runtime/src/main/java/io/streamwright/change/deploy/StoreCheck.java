@@ -133,7 +133,8 @@ record StoreCheck(
                 facts.consumed().keySet())) {
             return;
         }
-        // Without a changelog or a record, nothing shows that the store is new. Kafka Streams may have left it on the disks.
+        // Without a changelog or a record, nothing shows that the store is new. Kafka Streams may have left it on the
+        // disks.
         if (now.hasOwnChangelog() || !facts.recorded().isEmpty()) {
             report.incompatible(
                     Kind.OUTDATED,

@@ -57,7 +57,9 @@ final class CallPaths {
     /** Returns whether a node leads to a call, and each step between them passes a record on once and with its derivation. */
     boolean leadsStraight(String start, String call) {
         Set<String> way = Sets.intersection(flow.from(start), flow.to(Set.of(call)));
-        return way.contains(call) && Sets.difference(way, Set.of(start)).stream().allMatch(name -> onlyPassesOn(name) && !waitsFor(Cause.TIMER, name));
+        return way.contains(call)
+                && Sets.difference(way, Set.of(start)).stream()
+                        .allMatch(name -> onlyPassesOn(name) && !waitsFor(Cause.TIMER, name));
     }
 
     /** Returns whether no task makes calls. A call that one task has lost may have moved behind a repartition. */

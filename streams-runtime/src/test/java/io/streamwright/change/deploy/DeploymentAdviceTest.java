@@ -206,7 +206,8 @@ final class DeploymentAdviceTest extends VersionsFixture {
         run(DeploymentAdviceTest::eventsWithCities);
         ApplicationReset reset = ApplicationReset.of(harness.settings());
 
-        for (ApplicationReset keepingCities : List.of(reset, reset.reading(Set.of("events"), StartingPoint.earliest()))) {
+        for (ApplicationReset keepingCities :
+                List.of(reset, reset.reading(Set.of("events"), StartingPoint.earliest()))) {
             assertThatThrownBy(keepingCities::run)
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContainingAll("[homes]", "--to-earliest", "partial-input:cities");
@@ -225,7 +226,8 @@ final class DeploymentAdviceTest extends VersionsFixture {
         run(DeploymentAdviceTest::eventsWithCities);
         ApplicationReset reset = ApplicationReset.of(harness.settings());
 
-        (choosesAStart ? reset.readingAllInputs(StartingPoint.latest()) : reset.accepting("partial-input:cities")).run();
+        (choosesAStart ? reset.readingAllInputs(StartingPoint.latest()) : reset.accepting("partial-input:cities"))
+                .run();
         harness.write("events", "ann", "x");
         run(DeploymentAdviceTest::eventsWithCities);
 

@@ -18,7 +18,6 @@ import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KGroupedTable;
-import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;

@@ -228,7 +228,12 @@ record PendingRow(
 
     /** Returns the hash under which a derivation keeps this record's key. Unlike the path, it does not depend on generated names. */
     long placeOfKey(String operator) {
-        return Hashing.murmur3_128().newHasher().putInt(ordinal).putUnencodedChars(operator).hash().asLong();
+        return Hashing.murmur3_128()
+                .newHasher()
+                .putInt(ordinal)
+                .putUnencodedChars(operator)
+                .hash()
+                .asLong();
     }
 
     /** Returns the key that the record had before its replay, if that is known, and otherwise a new one. */

@@ -92,7 +92,9 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     Derivation derivationOfResult(PendingRow row) {
         Derivation derivation = row.derivationOfResult(store);
         TopicPartition changelog = scope;
-        return changelog == null ? derivation : derivation.withKey(row.placeOfKey(name), () -> row.idempotencyKey(name, changelog));
+        return changelog == null
+                ? derivation
+                : derivation.withKey(row.placeOfKey(name), () -> row.idempotencyKey(name, changelog));
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
