@@ -14,6 +14,7 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.LogProviders;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The clients repeat an earlier response, as they do when they reach a former coordinator. */
 @Tag("broker")
@@ -230,13 +233,32 @@ final class CurrentOffsetsTest {
             if (method.equals("poll") || method.equals("committed")) {
                 generation = consumer.groupMetadata().generationId();
             }
-            if (method.equals("committed") && reconnects.getAndSet(false)) {
+            if (method.equals("committed") && reconnects.get()) {
+                forgetCoordinator(consumer);
+                var _ = call.get(); // finds it again, unless the consumer is woken
+                reconnects.set(false);
                 staleGeneration = generation;
-                consumer.endOffsets(Set.of(output)); // opens a connection
             }
             return method.equals("committed") && generation == staleGeneration
                     ? KafkaFailures.await(old.partitionsToOffsetAndMetadata())
                     : call.get();
+        }
+
+        /** Does what the consumer does before each change of its coordinator. No public method can. */
+        private static void forgetCoordinator(Consumer<?, ?> consumer) {
+            Object coordinator = fieldOf(fieldOf(consumer, "delegate"), "coordinator");
+            ReflectionSupport.invokeMethod(
+                    ReflectionSupport.findMethod(coordinator.getClass(), "markCoordinatorUnknown", String.class)
+                            .orElseThrow(),
+                    coordinator,
+                    "the test changes it");
+        }
+
+        private static Object fieldOf(Object owner, String name) {
+            Field field = ReflectionSupport.findFields(
+                            owner.getClass(), found -> found.getName().equals(name), HierarchyTraversalMode.TOP_DOWN)
+                    .getFirst();
+            return ReflectionSupport.tryToReadFieldValue(field, owner).getNonNullOrThrow(IllegalStateException::new);
         }
 
         @Override
