@@ -42,7 +42,7 @@ final class ErasedKeyTest {
             Savepoints tool = Savepoints.of(harness.settings());
             Savepoint saved = tool.create(directory.resolve("saved"));
             harness.write("in", "eve", ANN);
-            harness.runToEnd(storing("kept", "removed", "later"));
+            harness.runToEnd(storing("kept", "removed", "later"), "deployment.accepted.changes", "outdated:later");
             for (Path file : MoreFiles.listFiles(state.resolve("0_0/rocksdb"))) {
                 Files.copy(
                         file,

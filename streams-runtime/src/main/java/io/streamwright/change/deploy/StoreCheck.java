@@ -1,6 +1,8 @@
 package io.streamwright.change.deploy;
 
+import com.google.common.collect.Sets;
 import io.streamwright.change.deploy.AcceptedChanges.Kind;
+import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.input.FormerInputs;
 import io.streamwright.change.input.InputReaders;
 import io.streamwright.control.Builds;
@@ -11,7 +13,6 @@ import io.streamwright.control.StateDescription;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -128,13 +129,18 @@ record StoreCheck(
 
     private void checkNewStoreOfToTable(String name, StateDescription now, TableOperator table) {
         Set<String> inputs = matching.graph().inputsBefore(table.node());
-        if (Collections.disjoint(
-                new Flow(declared.topology()).to(Set.of(table.node())),
-                facts.consumed().keySet())) {
+        var flow = new Flow(declared.topology());
+        var plan = new FillPlan(declared.topology(), Fill.NONE);
+        Set<String> emittingAllRows = declared.topology().tables().all().stream()
+                .filter(other -> Sets.difference(fill.targets(), fill.quiet()).contains(plan.nameOf(other)))
+                .map(TableOperator::node)
+                .collect(Collectors.toSet());
+        if (facts.consumed().keySet().stream()
+                .noneMatch(source -> flow.from(source, node -> !emittingAllRows.contains(node))
+                        .contains(table.node()))) {
             return;
         }
-        // Without a changelog or a record, nothing shows that the store is new. Kafka Streams may have left it on the
-        // disks.
+        // Without a changelog or a record, the store may be one that Kafka Streams has left on the disks.
         if (now.hasOwnChangelog() || !facts.recorded().isEmpty()) {
             report.incompatible(
                     Kind.OUTDATED,

@@ -202,6 +202,23 @@ final class DeploymentAdviceTest extends VersionsFixture {
     }
 
     @Test
+    void toTableIsNewBehindATable_isRefusedUnlessThatIsFilled() {
+        run(builder -> to("a", orders(builder)));
+        Function<Materialized<String, String, KeyValueStore<Bytes, byte[]>>, Consumer<StreamsBuilder>> version =
+                view -> builder -> to(
+                        "b",
+                        orders(builder)
+                                .mapValues(order -> order + "!", view)
+                                .toStream()
+                                .toTable(Materialized.as("later")));
+
+        assertRefused(version.apply(Materialized.with(null, null)), "outdated:later");
+        run(version.apply(Materialized.as("view")));
+
+        assertThat(table("b")).isEqualTo("{o1=bob ann!}");
+    }
+
+    @Test
     void resetKeepsTheOffsetsOfATable_isRefused_andItsRemedyFindsTheRows() {
         run(DeploymentAdviceTest::eventsWithCities);
         ApplicationReset reset = ApplicationReset.of(harness.settings());
