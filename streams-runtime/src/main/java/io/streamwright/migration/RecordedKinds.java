@@ -105,7 +105,7 @@ public final class RecordedKinds {
                                 .anyMatch(header -> !header.key().startsWith("streamwright."));
     }
 
-    /** Returns the kinds that a store may be of. If there are several, {@link #canHave} decides. */
+    /** Returns the kinds that a store may be of. If there are several, {@link #allows} decides. */
     public static List<RowKind> candidates(String name, StateDescription store) {
         RowKind kind = of(name, store, List.of());
         return store.partitioning().isEmpty() && (kind == RowKind.TABLE || kind == RowKind.CALLS)
@@ -136,14 +136,21 @@ public final class RecordedKinds {
         return rows.stream().allMatch(row -> canHave(kind, requireNonNull(row.key()), requireNonNull(row.value())));
     }
 
+    /** Returns whether a record leaves a store to be of one of its {@link #candidates}. No record refutes a kind that is on record. */
+    public static boolean allows(StateDescription store, RowKind kind, LogRecord row) {
+        byte[] key = row.key();
+        byte[] value = row.value();
+        return store.partitioning().isPresent() || key == null || value == null || canHave(kind, key, value);
+    }
+
     /** Returns whether a store of a kind can have a record. {@code NumberedRows} and {@code StoredTimers} have the formats. */
-    public static boolean canHave(RowKind kind, byte[] key, byte[] value) {
+    private static boolean canHave(RowKind kind, byte[] key, byte[] value) {
         if (kind.hasTimers()) {
             return hasByte(key, 0, 0, 0)
                     ? key.length > Integer.BYTES && value.length == DUE_BYTES && hasByte(value, 0, 1, 2)
                     : hasByte(key, 0, 1, 2) && (key.length == 1 || key.length >= DUE_BYTES + Integer.BYTES);
         }
-        return kind != RowKind.CALLS || (key.length == Integer.BYTES && hasByte(value, 0, 0, 4));
+        return kind != RowKind.CALLS || (key.length == Integer.BYTES && hasByte(value, 0, 0, 5));
     }
 
     /** The timer of a delayed record is named by a number, and its payload has a timestamp, a value and headers. */

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.Hashing;
 import io.streamwright.log.LogRecord;
-import io.streamwright.migration.RecordedKinds;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.topology.RowKind;
 import java.util.NavigableSet;
@@ -30,7 +29,7 @@ final class LiveRows {
         this.maxKeys = maxKeys;
     }
 
-    /** Returns whether the changelog is that of a store of the given kind, and has pending work. */
+    /** Returns whether the changelog has pending work. One whose scan ends early has none. */
     static boolean existIn(Changelog changelog, RowKind kind, int maxKeys) {
         var rows = new LiveRows(kind, maxKeys);
         while (changelog.scan(rows::apply)) {
@@ -46,7 +45,7 @@ final class LiveRows {
     private boolean apply(LogRecord record) {
         byte[] key = record.key();
         byte[] value = record.value();
-        if (key == null || (value != null && !RecordedKinds.canHave(kind, key, value))) {
+        if (key == null) {
             return false;
         }
         long hash = Hashing.murmur3_128().hashBytes(key).asLong();

@@ -50,8 +50,10 @@ record PendingWorkCheck(EngineLog log, String applicationId, OpenTransactions tr
         boolean isHidden = !kinds.isEmpty()
                 && RecordedKinds.candidates(name, store).size() == 1
                 && !transactions.awaitEndIn(store.topic());
-        Optional<RowKind> found =
-                kinds.stream().filter(kind -> hasLiveRows(store.topic(), kind)).findFirst();
+        Optional<RowKind> found = kinds.stream()
+                .filter(kind ->
+                        hasLiveRows(store.topic(), kind, _ -> true, row -> RecordedKinds.allows(store, kind, row)))
+                .findFirst();
         if (found.isPresent()) {
             report.abandoned(name, found.get(), change);
         } else if (isHidden) {
@@ -108,21 +110,28 @@ record PendingWorkCheck(EngineLog log, String applicationId, OpenTransactions tr
 
     /** Treats a value that is no work like a tombstone. */
     boolean hasLiveRows(String changelog, RowKind kind, Predicate<byte[]> isWork) {
+        return hasLiveRows(changelog, kind, isWork, _ -> true);
+    }
+
+    /** Finds none in a partition with a record that shows the store to be of another kind. */
+    private boolean hasLiveRows(
+            String changelog, RowKind kind, Predicate<byte[]> isWork, Predicate<LogRecord> isOfKind) {
         return log.topics().stableOffsets(RowSample.partitionsOf(log, changelog)).entrySet().stream()
                 .anyMatch(end -> LiveRows.existIn(
                         visitor -> CommittedScan.scan(
                                 log,
                                 end.getKey(),
                                 end.getValue(),
-                                record -> visitor.test(
-                                        record.value() == null || isWork.test(record.value())
-                                                ? record
-                                                : new LogRecord(
-                                                        record.offset(),
-                                                        record.timestamp(),
-                                                        record.key(),
-                                                        null,
-                                                        record.headers()))),
+                                record -> isOfKind.test(record)
+                                        && visitor.test(
+                                                record.value() == null || isWork.test(record.value())
+                                                        ? record
+                                                        : new LogRecord(
+                                                                record.offset(),
+                                                                record.timestamp(),
+                                                                record.key(),
+                                                                null,
+                                                                record.headers()))),
                         kind,
                         MAX_FOLLOWED_KEYS));
     }

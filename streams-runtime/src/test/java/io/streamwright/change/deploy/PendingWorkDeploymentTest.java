@@ -145,6 +145,21 @@ final class PendingWorkDeploymentTest {
     }
 
     @Test
+    void callIsPendingBehindOneWithAnIdempotencyKey_renamingItIsRefused() {
+        Operators keyed = stream -> stream.mapValuesBlocking((_, value, _) -> value, Async.as("first"));
+        var isCalled = new AtomicBoolean();
+        Operators second = stream -> stream.mapValuesAsync(
+                (_, _, _) -> {
+                    isCalled.set(true);
+                    return new CompletableFuture<String>();
+                },
+                Async.with(null, null));
+        runUntil(topology(keyed, second), isCalled::get);
+
+        assertRefused(topology(FILTER, keyed, CALL), "it holds records that wait for a call");
+    }
+
+    @Test
     void pendingWorkHasComeOut_changeIsAccepted() throws InterruptedException {
         Operators withoutTicks = stream -> stream.filterNot((key, value) -> key.equals("tick"));
         run(topology(STUCK_CALL, LEFT_JOIN, withoutTicks, DELAY));

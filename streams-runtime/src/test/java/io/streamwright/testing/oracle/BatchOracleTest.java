@@ -269,6 +269,7 @@ final class BatchOracleTest {
         "960025790, ',LIFETIME'",
         "290577444, ',LIFETIME'",
         "290577446, ',LIFETIME'",
+        "392404517, ',LIFETIME'",
         "244664625, ',LIFETIME,SWITCHES'",
         "270108049, ',LIFETIME,SWITCHES'",
         "1045308854, ',LIFETIME,SWITCHES'"
