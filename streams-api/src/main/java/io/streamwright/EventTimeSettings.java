@@ -27,11 +27,17 @@ final class EventTimeSettings {
                     MEDIUM,
                     "After how long the time of an idle source follows the wall clock; -1: never."),
             Setting.ms(
+                    StreamsConfig.STREAM_TIME_MAX_AHEAD_MS_CONFIG,
+                    1_000,
+                    -1,
+                    MEDIUM,
+                    "How far a record may be ahead of the wall clock and still advance stream time; -1: no limit."),
+            Setting.ms(
                     StreamsConfig.MAX_TIMESTAMP_AHEAD_MS_CONFIG,
                     -1,
                     -1,
                     MEDIUM,
-                    "How far a timestamp may be ahead of the wall clock; -1: no limit."),
+                    "How far a record may be ahead of the wall clock before it is rejected; -1: no limit."),
             new Setting(
                     StreamsConfig.LATE_RECORDS_TOPIC_CONFIG,
                     Values.optional(STRING, Rule.topicName(), "Leave it out to only count late records."),

@@ -519,6 +519,13 @@ public class StreamsConfig extends AbstractConfig {
     public static final String SOURCE_IDLE_ADVANCE_MS_CONFIG = "source.idle.advance.ms";
 
     /**
+     * How far a record may be ahead of the wall clock and still advance stream time. A record that is further ahead counts in its own
+     * window, and advances time only if its partition's recent records are all ahead. Milliseconds; default 1000. With -1, every record
+     * advances time, as in Kafka Streams and in the test driver.
+     */
+    public static final String STREAM_TIME_MAX_AHEAD_MS_CONFIG = "stream.time.max.ahead.ms";
+
+    /**
      * How far a timestamp may be ahead of the wall clock before its record goes to the processing exception handler.
      * Milliseconds; default -1, no limit.
      */

@@ -109,6 +109,7 @@ final class StreamsConfigTest {
                 "watermarks.enabled",
                 "watermark.idle.ms",
                 "source.idle.advance.ms",
+                "stream.time.max.ahead.ms",
                 "max.timestamp.ahead.ms",
                 "late.records.topic",
                 "query.advertised.address",

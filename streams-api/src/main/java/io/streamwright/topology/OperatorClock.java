@@ -23,9 +23,12 @@ public interface OperatorClock {
 
     /**
      * Advances the operator's stream time towards a record's timestamp, and returns the new stream time. It stays below
-     * the timestamp while older records are still expected.
+     * the timestamp while older records are still expected, and does not follow a record that is ahead of the wall clock.
      */
     long observe(long timestamp);
+
+    /** Returns whether stream time waits for older records before it follows those that the operator has observed. */
+    boolean isBehindRecords();
 
     /**
      * Returns whether the operator may emit one more time-triggered result, such as a closed window, in the current

@@ -250,8 +250,8 @@ public class TransactionalStore implements StoreBytes {
     }
 
     @Override
-    public long expiryLimitMs() {
-        return current.expiryLimitMs();
+    public long expiryLimitMs(long timeMs) {
+        return current.expiryLimitMs(timeMs);
     }
 
     @Override

@@ -325,13 +325,17 @@ final class RecordPipeline implements TransactionParticipant {
         if (isTimeless) {
             time.mark(queue);
         }
+        long timeMs = queue.nextTimeMs();
         Record<@Nullable Object, @Nullable Object> next = queue.take();
         long timestamp = next.timestamp();
+        if (timeMs < timestamp) {
+            time.holdBack(queue.partition(), raw.offset(), timestamp);
+        }
         context.cursor().enterRecord(queue.partition(), raw, timestamp);
         if (isTimeless) {
             time.resetToMark(queue);
         } else {
-            time.onRecord(timestamp);
+            time.onRecord(timeMs);
         }
         if (taken.next() && !isTimeless) {
             latenessMs.record((double) Math.max(0, context.time().streamTime() - timestamp));
@@ -346,6 +350,9 @@ final class RecordPipeline implements TransactionParticipant {
     void processExtra(InputQueue queue) {
         LogRecord raw = queue.nextRaw();
         Record<@Nullable Object, @Nullable Object> next = queue.take();
+        if (time.isAhead(next.timestamp())) {
+            time.holdBack(queue.partition(), raw.offset(), next.timestamp());
+        }
         context.cursor().enterRecord(queue.partition(), raw, next.timestamp());
         var _ = context.setbacks(); // so that the search for a poison record knows this one
         accounts.recordStarted(queue.partition(), raw.offset());

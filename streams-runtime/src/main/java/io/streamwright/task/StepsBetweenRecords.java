@@ -80,7 +80,7 @@ final class StepsBetweenRecords implements WorkSource, TransactionalState {
     /** Returns whether a timer must fire before the queue's next record. */
     boolean makesTimerDue(InputQueue queue) {
         long dueMs = work.dueEventTimeMs();
-        if (dueMs == Long.MAX_VALUE || dueMs >= queue.nextTimestamp()) {
+        if (dueMs == Long.MAX_VALUE || dueMs >= queue.nextTimeMs()) {
             return false;
         }
         time.approach(queue);

@@ -22,7 +22,6 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
-import io.streamwright.task.time.FutureTimestamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,17 +96,12 @@ class EventTimeTest {
     }
 
     @Test
-    void timestampInMicroseconds_isNamedInOneWarning() {
+    void recordFromTheFuture_closesWindowsInTheTestDriver() {
         start(1);
-        List<String> warnings = Warnings.of(FutureTimestamps.class, () -> {
-            pipe("a", NOW_MS);
-            pipe("a", NOW_MS * 1_000);
-            pipe("a", NOW_MS * 1_001);
-        });
-        assertThat(warnings)
-                .singleElement()
-                .asString()
-                .contains("topic=in partition=0 offset=", "timestamp " + NOW_MS * 1_000, "max.timestamp.ahead.ms");
+        pipe("a", NOW_MS);
+        pipe("b", NOW_MS + 3_600_000);
+
+        assertThat(finals()).containsExactly("a=1");
     }
 
     @Test

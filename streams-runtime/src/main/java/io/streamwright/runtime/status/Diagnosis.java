@@ -179,7 +179,7 @@ final class Diagnosis {
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
                 .or(() -> status.time().silentWriter().map(writer -> silentUpstream(writer, status.time())))
-                .or(() -> status.time().pending().map(pending -> streamTime(task.spec(), pending)))
+                .or(() -> status.time().pending().map(pending -> streamTime(task.spec(), pending, status.time())))
                 .or(() -> keepingUp(status))
                 .or(() -> localUpstream(id, inputs))
                 .or(() -> operator(status, OperatorWork.Kind.TIMER, Kind.TIMER))
@@ -504,7 +504,7 @@ final class Diagnosis {
                 + duration(open.timeoutMs()) + ") and " + effect;
     }
 
-    private Wait streamTime(TaskSpec task, TimeStatus.Pending pending) {
+    private Wait streamTime(TaskSpec task, TimeStatus.Pending pending, TimeStatus times) {
         SubTopology part = task.subTopology();
         TopologyNode operator = part.nodes().stream()
                 .filter(node -> part.label(node.name()).equals(pending.operator()))
@@ -515,10 +515,14 @@ final class Diagnosis {
                 ? "Operator " + operator.name()
                 : "The " + site.call().substring(site.call().indexOf('.') + 1) + " at " + site.line();
         String otherwise = sources.settings().task().time().advancesWhenIdle() ? ", or for source.idle.advance.ms" : "";
+        String ahead = times.aheadMs() < pending.dueMs()
+                ? ""
+                : " A record from " + time(times.aheadMs())
+                        + " has not advanced time, because it was further ahead of the wall clock than stream.time.max.ahead.ms.";
         return new Wait(
                 Kind.STREAM_TIME,
                 subject + " waits for records on " + names(TimeSources.of(sources.topology(), task, operator))
-                        + " to reach " + time(pending.dueMs()) + otherwise + ".");
+                        + " to reach " + time(pending.dueMs()) + otherwise + "." + ahead);
     }
 
     private static Wait input(List<Input> inputs) {

@@ -74,7 +74,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
      *     version; {@code PUT_RETURN_CODE_NOT_PUT} if it is older than the history retention
      */
     long put(byte[] key, byte @Nullable [] value, long timestampMs) {
-        return put(key, value, timestampMs, Math.min(timestampMs, bytes.expiryLimitMs()));
+        return put(key, value, timestampMs, Math.min(timestampMs, bytes.expiryLimitMs(timestampMs)));
     }
 
     /** Restores a changelog record as a version of {@code key}, valid from the record's timestamp. */

@@ -30,8 +30,12 @@ public interface CurrentRecord {
         return new UndoLog();
     }
 
-    /** Returns the time beyond which a store must not advance when it expires state that lagging inputs may need. */
-    default long expiryLimitMs() {
+    /**
+     * Returns the time beyond which a store must not advance when it expires state that older records may still need.
+     *
+     * @param timeMs the time to which the entry that is being written would advance the store
+     */
+    default long expiryLimitMs(long timeMs) {
         return Long.MAX_VALUE;
     }
 }

@@ -109,7 +109,7 @@ public record SharedBytes(String name, StoreBytes transactional, Owner owner, Ta
     }
 
     @Override
-    public long expiryLimitMs() {
-        return transactional.expiryLimitMs();
+    public long expiryLimitMs(long timeMs) {
+        return transactional.expiryLimitMs(timeMs);
     }
 }

@@ -107,7 +107,7 @@ public interface StoreBytes {
     }
 
     /** See {@link CurrentRecord#expiryLimitMs}. */
-    default long expiryLimitMs() {
+    default long expiryLimitMs(long timeMs) {
         return Long.MAX_VALUE;
     }
 }

@@ -116,9 +116,9 @@ public final class Cursor implements CurrentRecord {
     }
 
     @Override
-    public long expiryLimitMs() {
+    public long expiryLimitMs(long timeMs) {
         GraphNode node = frame.node;
-        return node == null ? Long.MAX_VALUE : node.time().expiryLimitMs();
+        return node == null ? Long.MAX_VALUE : node.time().expiryLimitMs(timeMs);
     }
 
     void timestamp(long timestamp) {

@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.FetchedRecords;
 import io.streamwright.processor.api.Record;
@@ -61,6 +62,7 @@ public final class InputQueue {
     private @Nullable KeptInput kept;
     private @Nullable Watcher watcher;
     private @Nullable Consumer<LogRecord> arrivals;
+    private @Nullable AheadRecords ahead;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -100,6 +102,11 @@ public final class InputQueue {
     /** Shows each fetched record to a listener, before any record of its batch is taken. Call it at most once. */
     public void watchArrivals(Consumer<LogRecord> listener) {
         arrivals = listener;
+    }
+
+    /** Sets the rule for records that are ahead of the wall clock; null lets the partition time follow every record. */
+    public void judgeAheadBy(@Nullable AheadRecords rule) {
+        ahead = rule;
     }
 
     /** Returns the number of records that may be processed. */
@@ -150,7 +157,7 @@ public final class InputQueue {
                         .count();
     }
 
-    /** Returns the highest timestamp processed; -1 before the first. */
+    /** Returns the highest timestamp processed, except as {@link AheadRecords} holds it back; -1 before the first. */
     public long partitionTime() {
         return partitionTime;
     }
@@ -333,14 +340,32 @@ public final class InputQueue {
             firstBatch.head = source.decode(partition, raw, partitionTime);
             if (firstBatch.head == null) {
                 drop();
+            } else {
+                long timestamp = firstBatch.head.timestamp();
+                firstBatch.headTimeMs = ahead == null ? timestamp : ahead.admit(timestamp);
+                firstBatch.headOrderMs = firstBatch.headTimeMs == timestamp ? timestamp : placeInTime(timestamp);
             }
         }
         return size > hidden ? firstBatch.head : null;
     }
 
-    /** Returns the timestamp of the record that {@link #peek} returned. */
+    private long placeInTime(long timestamp) {
+        Iterable<LogRecord> queued = Iterables.concat(Iterables.transform(
+                fetched, batch -> batch.records.subList(batch.equals(firstBatch) ? nextInFirst : 0, batch.records.size())));
+        return Objects.requireNonNull(ahead).placeInTime(timestamp, queued);
+    }
+
+    /**
+     * Returns the timestamp by which the record that {@link #peek} returned is ordered among other partitions. It is the record's own, unless
+     * that is ahead of the wall clock.
+     */
     public long nextTimestamp() {
-        return Objects.requireNonNull(firstBatch.head).timestamp();
+        return firstBatch.headOrderMs;
+    }
+
+    /** Returns the time to which the record that {@link #peek} returned advances the partition, if it is higher. */
+    public long nextTimeMs() {
+        return firstBatch.headTimeMs;
     }
 
     /** Returns the serialized form of the record that {@link #peek} returned. */
@@ -362,9 +387,9 @@ public final class InputQueue {
         if (watcher != null) {
             watcher.taking(nextRaw(), taken.key());
         }
+        partitionTime = Math.max(partitionTime, firstBatch.headTimeMs);
         firstBatch.head = null;
         drop();
-        partitionTime = Math.max(partitionTime, taken.timestamp());
         return taken;
     }
 
@@ -455,6 +480,8 @@ public final class InputQueue {
         private @Nullable Record<@Nullable Object, @Nullable Object> head;
 
         private @Nullable LogRecord rawHead;
+        private long headTimeMs;
+        private long headOrderMs;
 
         /** Keeps the compiler from removing the reads of {@link #prefetch}. */
         @SuppressWarnings("UnusedVariable")

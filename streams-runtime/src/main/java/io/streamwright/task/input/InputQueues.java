@@ -1,6 +1,5 @@
 package io.streamwright.task.input;
 
-import io.streamwright.processor.api.Record;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -125,10 +124,9 @@ public final class InputQueues {
         InputQueue earliest = null;
         long timestamp = Long.MAX_VALUE;
         for (InputQueue queue : queues) {
-            Record<@Nullable Object, @Nullable Object> next = queue.peek();
-            if (next != null && (earliest == null || next.timestamp() < timestamp)) {
+            if (queue.peek() != null && (earliest == null || queue.nextTimestamp() < timestamp)) {
                 earliest = queue;
-                timestamp = next.timestamp();
+                timestamp = queue.nextTimestamp();
             }
         }
         return lacksLeadingRecord() ? null : earliest; // peeking may have dropped the last one

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.AheadRecords;
 import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
@@ -63,6 +64,9 @@ public final class EventTime implements TableGate.Upstream {
     private final UpstreamMonitor monitor;
     private final TimedNodes timed;
 
+    /** Empty if time follows every record. */
+    private final Map<InputQueue, AheadRecords> ahead;
+
     /** The inputs that hold time back until they advance or are idle. */
     private final Set<InputTime> awaited = new HashSet<>();
 
@@ -115,12 +119,16 @@ public final class EventTime implements TableGate.Upstream {
         this.monitor = monitor;
         this.layout = monitor.layout();
         this.timed = layout.timed(task);
+        long toleranceMs = layout.settings.toleranceMs();
+        this.ahead = toleranceMs < 0 ? Map.of() : Maps.toMap(queues, _ -> new AheadRecords(toleranceMs, monitor.clock));
         timed.stores().stream().map(clocks::nodes).forEach(users -> users.forEach(user -> user.sharesStore(users)));
     }
 
     /** Resets all times to their committed values, and initializes the operators. The queues must have been reset. */
     public void rewind(OffsetValues saved, Runnable initOperators) {
         clocks.rewind(saved);
+        clocks.horizon.rewind(saved, partitionTimeMs(), monitor.clock);
+        ahead.forEach((queue, rule) -> rule.rewind(queue.partitionTime()));
         followLayout(saved);
         outputs = layout.outputs(task).stream()
                 .map(topic -> new OutputTime(topic, clocks.nodes(timed.sinks().get(topic)), saved))
@@ -148,6 +156,8 @@ public final class EventTime implements TableGate.Upstream {
                         layout.hasWatermark(queue.partition().topic()),
                         idleAdvanceMs,
                         saved));
+        // Behind a repartition, the watermark already keeps time from following what the writers have held back.
+        ahead.forEach((queue, rule) -> queue.judgeAheadBy(input(queue).hasWatermark ? null : rule));
         clocks.follow(
                 Maps.toMap(inputs.values(), input -> Objects.requireNonNull(sources.get(input.queue.partition()))),
                 layout.settings);
@@ -357,6 +367,16 @@ public final class EventTime implements TableGate.Upstream {
         taskTime.resetToMark();
     }
 
+    /** Returns whether a record that comes from no input queue would advance the task's time beyond the wall clock. */
+    public boolean isAhead(long timestamp) {
+        return timestamp > partitionTimeMs() && ahead.values().stream().anyMatch(rule -> rule.isAhead(timestamp));
+    }
+
+    /** Keeps the operators' times from following a record that is ahead of the wall clock. */
+    public void holdBack(TopicPartition partition, long offset, long timestamp) {
+        clocks.horizon.holdBack(partition, offset, timestamp);
+    }
+
     /** Advances the task's stream time for a record that was just taken. */
     public void onRecord(long timestamp) {
         if (timestamp > streamTimeLimitMs) {
@@ -383,8 +403,8 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Advances the task's stream time to just before the next record, so that the timers up to there fire first. */
     public void approach(InputQueue queue) {
-        input(queue).approach(queue.nextTimestamp());
-        taskTime.advance(Math.min(queue.nextTimestamp() - 1, streamTimeLimitMs));
+        input(queue).approach(queue.nextTimeMs());
+        taskTime.advance(Math.min(queue.nextTimeMs() - 1, streamTimeLimitMs));
     }
 
     /**
@@ -422,6 +442,7 @@ public final class EventTime implements TableGate.Upstream {
         if (needsReadings) {
             decideUrgency();
         }
+        clocks.horizon.release(queues);
         clocks.noteHeldRecords(false);
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();
@@ -461,6 +482,7 @@ public final class EventTime implements TableGate.Upstream {
         if (passes || !outputs.isEmpty()) {
             clocks.nodes().forEach(node -> node.save(saved, compact));
         }
+        clocks.horizon.save(saved);
         if (clocks.isCut()) {
             saveOperatorTimes(saved, compact);
         }
@@ -589,6 +611,7 @@ public final class EventTime implements TableGate.Upstream {
         return new TimeStatus(
                 taskTime.streamTime(),
                 watermarkMs().orElse(UNKNOWN),
+                clocks.horizon.heldMs(),
                 first(clocks.clocks(), clock -> clock.pending(labels), TimeStatus.Pending::dueMs),
                 first(topics, TopicProgress::lagging, TimeStatus.Writer::timeMs),
                 first(topics, TopicProgress::silent, TimeStatus.Writer::timeMs).filter(_ -> canInputsAdvance()),

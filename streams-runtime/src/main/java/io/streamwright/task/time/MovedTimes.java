@@ -65,6 +65,9 @@ public final class MovedTimes {
         var all = new OffsetValues();
         sources.forEach(source -> all.merge(source.saved()));
         all.remove(Reading.PROCESSED);
+        if (all.get(Horizon.KEY) != OffsetValues.NONE) {
+            needed.put(Horizon.KEY, all.get(Horizon.KEY));
+        }
         all.merge(needed);
         stores.forEach(store -> all.remove(SharedClock.keyOf(store)));
         topics.stream().flatMap(WriterProgress::promiseKeys).forEach(name -> replace(all, name, Watermark.UNKNOWN));

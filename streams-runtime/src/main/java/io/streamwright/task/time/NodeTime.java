@@ -109,7 +109,20 @@ public final class NodeTime {
     /** Notes a record that has reached the node. */
     public void received(long timestamp) {
         keepForMark();
-        newestMs = Math.max(newestMs, timestamp);
+        newestMs = Math.max(newestMs, timeOf(timestamp));
+    }
+
+    /** Returns the time that a timestamp stands for at this node. */
+    long timeOf(long timestamp) {
+        if (!task.horizon.holds()) {
+            return timestamp;
+        }
+        task.decideWaits();
+        long reachedMs = UNKNOWN;
+        for (InputTime source : inputs) {
+            reachedMs = Math.max(reachedMs, source.queue.partitionTime());
+        }
+        return task.horizon.timeOf(timestamp, reachedMs);
     }
 
     /**
@@ -120,7 +133,10 @@ public final class NodeTime {
     public void forwarded(long timestamp, long causeMs) {
         keepForMark();
         hasForwarded = true;
-        if (timestamp >= newestForwardedMs) {
+        long timeMs = timeOf(timestamp);
+        if (timeMs < timestamp) {
+            newestForwardedMs = Math.max(newestForwardedMs, builtIn ? timeMs : UNKNOWN); // it tells nothing of a shift
+        } else if (timestamp >= newestForwardedMs) {
             newestForwardedMs = timestamp;
             shiftMs = builtIn ? 0 : timestamp - Math.min(causeMs, newestMs);
         }
@@ -191,10 +207,20 @@ public final class NodeTime {
         return workBefore;
     }
 
-    /** Returns the time beyond which the node's stores must not advance when they expire entries. */
-    public long expiryLimitMs() {
+    /** Returns the time beyond which the node's stores must not advance when they write an entry for {@code timeMs}. */
+    public long expiryLimitMs(long timeMs) {
         task.decideWaits();
-        return task.standsStill() ? UNKNOWN : storeWaits ? storeTimeMs : Long.MAX_VALUE;
+        if (task.standsStill()) {
+            return UNKNOWN;
+        }
+        if (storeWaits) {
+            return storeTimeMs;
+        }
+        if (!task.horizon.holds()) {
+            return Long.MAX_VALUE;
+        }
+        // A user's processor may file all its entries under times to come, which must still expire.
+        return timeOf(timeMs) == timeMs ? timeMs : builtIn ? UNKNOWN : newestMs;
     }
 
     /**

@@ -33,6 +33,8 @@ public final class OperatorClocks {
 
     static final String PAUSED = "paused";
 
+    final Horizon horizon = new Horizon();
+
     private final Map<String, NodeTime> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
 
@@ -103,10 +105,11 @@ public final class OperatorClocks {
         return found == null ? OperatorClock.NONE : found.timeMs();
     }
 
-    SharedClock clock(String name, long newestMs, long loggedMs, LongUnaryOperator earliestResult) {
+    SharedClock clock(String name, long storedMs, long loggedMs, LongUnaryOperator earliestResult) {
         operatorsChanged();
         boolean isBehind = committed.get(TIMES_OMITTED) != OffsetValues.NONE;
         paused |= isBehind; // it must catch up, and finish any emission, before the task takes a record
+        long newestMs = committed.get(SharedClock.followedKeyOf(name), horizon.followedIn(storedMs));
         long unsavedMs = isBehind ? loggedMs : newestMs;
         return clocks.computeIfAbsent(
                 name, _ -> new SharedClock(this, name, newestMs, unsavedMs, earliestResult, committed));

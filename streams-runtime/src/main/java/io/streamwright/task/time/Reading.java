@@ -1,9 +1,9 @@
 package io.streamwright.task.time;
 
 import com.google.common.math.LongMath;
+import io.streamwright.task.input.AheadRecords;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -43,11 +43,12 @@ record Reading(
     /** Its value while that offset is unknown. It is below 0, since an empty partition can get pending calls in a rescale. */
     static final long NONE_PROCESSED = -2;
 
-    /** Far enough for simulations and for tests with a clock at the epoch, but not for microseconds. */
-    private static final long PLAUSIBLE_AHEAD_MS = Duration.ofDays(100 * 365).toMillis();
-
     Position position(TopicPartition partition) {
         return positions.getOrDefault(partition, Position.NONE);
+    }
+
+    long partitionTimeMs(TopicPartition partition) {
+        return position(partition).time().partitionTime();
     }
 
     /** Returns the end offset; if it is not known, one that no task ever reaches. */
@@ -100,7 +101,7 @@ record Reading(
 
     /** Ignores an absurd timestamp, so that other writers and partitions do not follow it. */
     long plausible(long timeMs) {
-        return timeMs <= wallClockMs + PLAUSIBLE_AHEAD_MS ? timeMs : Watermark.UNKNOWN;
+        return timeMs <= wallClockMs + AheadRecords.PLAUSIBLE_AHEAD_MS ? timeMs : Watermark.UNKNOWN;
     }
 
     /** A committed offset with its metadata. */

@@ -75,6 +75,11 @@ final class SharedClock implements OperatorClock {
         return "clock/" + name;
     }
 
+    /** Returns the name of the newest timestamp, which is saved while the store may have one beyond the {@link Horizon}. */
+    static String followedKeyOf(String name) {
+        return "followed/" + name;
+    }
+
     SharedClock usedBy(NodeTime user, Runnable newListener) {
         users.add(user);
         listener = newListener;
@@ -100,6 +105,11 @@ final class SharedClock implements OperatorClock {
     }
 
     @Override
+    public boolean isBehindRecords() {
+        return timeMs < newestMs;
+    }
+
+    @Override
     public long observe(long timestamp) {
         if (mark != task.currentMark()) {
             mark = task.currentMark();
@@ -110,7 +120,11 @@ final class SharedClock implements OperatorClock {
                 timeMs = markedTimeMs;
             });
         }
-        newestMs = Math.max(newestMs, timestamp);
+        if (task.horizon.holds()) {
+            users.forEach(user -> newestMs = Math.max(newestMs, user.timeOf(timestamp)));
+        } else {
+            newestMs = Math.max(newestMs, timestamp);
+        }
         task.decideWaits();
         if (!waits && !task.standsStill()) {
             timeMs = Math.max(timeMs, newestMs);
@@ -300,8 +314,11 @@ final class SharedClock implements OperatorClock {
 
     /** Saves the notes, the newest timestamp if other tasks need it, and the time unless the operator's store has it. */
     void save(OffsetValues saved, boolean withTime, boolean sharesNewest) {
-        if (withTime && timeMs != newestMs) {
+        if (withTime && (timeMs != newestMs || task.horizon.holds())) {
             saved.put(key, timeMs);
+        }
+        if (withTime && task.horizon.holds()) {
+            saved.put(followedKeyOf(store), newestMs);
         }
         if (sharesNewest && newestMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
             saved.put(TimedNodes.newestKey(lastUser().name), newestMs);

@@ -79,7 +79,7 @@ record TopicProgress(
         List<Writer> writers = topic.writers().stream()
                 .map(writer -> Writer.of(writer, topic.fedByAll().contains(writer), layout, now, earlier, upstream))
                 .toList();
-        InputProgress combined = combine(writers, topic.partitions(), now, earlier);
+        InputProgress combined = combine(writers, topic, layout, now, earlier);
 
         Collection<TopicProgress> sources =
                 Maps.filterKeys(upstream, inputTopics::contains).values();
@@ -113,9 +113,11 @@ record TopicProgress(
     }
 
     private static InputProgress combine(
-            List<Writer> writers, Set<TopicPartition> partitions, Reading now, Reading earlier) {
+            List<Writer> writers, WatermarkLayout.Topic topic, WatermarkLayout layout, Reading now, Reading earlier) {
+        Set<TopicPartition> partitions = topic.partitions();
+        var leaders = Leaders.of(topic, layout.settings, now);
         long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
-        long earlierLeaderMs = highest(writers, writer -> writer.earlier.leaderMs(delayMs, earlier));
+        long earlierLeaderMs = highest(writers, writer -> leaders.timeMs(writer.spec, writer.earlier, delayMs, earlier));
         long timeMs = lowest(writers, writer -> writer.timeMs(earlierLeaderMs));
         boolean idle = writers.stream().allMatch(writer -> writer.idleAt != LIVE)
                 && now.hasReached(partitions, now, Reading.Position::offset);
@@ -126,7 +128,7 @@ record TopicProgress(
                 lowest(writers, writer -> Math.max(writer.now.timeMs(), writer.limitMs())),
                 lowest(writers, Writer::heldLimitMs),
                 highest(writers, writer -> now.plausible(writer.now.newestMs())),
-                highest(writers, writer -> writer.now.leaderMs(delayMs, now)),
+                highest(writers, writer -> leaders.timeMs(writer.spec, writer.now, delayMs, now)),
                 earlierLeaderMs,
                 delayMs,
                 idle ? arrivals + writers.stream().mapToLong(Writer::idleAt).sum() : LIVE);

@@ -64,10 +64,11 @@ public final class UpstreamMonitor {
     /** Brokers return no records while a quota is exceeded, but answer these queries, which would thus starve the tasks. */
     private static final int THROTTLED_FACTOR = 10;
 
+    final Clock clock;
+
     private final Supplier<List<TaskSpec>> tasks;
     private final Map<Integer, TimedNodes> timedNodes;
     private final String applicationId;
-    private final Clock clock;
     private final EngineLog log;
     private final OffsetReader reader;
     private final @Nullable Executor background;

@@ -83,9 +83,12 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
     /**
      * Returns its time as a leader. That may still wait for idle tasks further upstream. Its timestamps do not, so with
      * those the idle times of successive repartitions run together instead of adding up.
+     *
+     * @param horizonMs the highest timestamp that the time of the sources can have followed
      */
-    long leaderMs(long topicDelayMs, Reading reading) {
-        return Math.max(reading.plausible(timeMs), reading.plausible(newestMs) - topicDelayMs);
+    long leaderMs(long topicDelayMs, long horizonMs, Reading reading) {
+        long followedMs = newestMs <= horizonMs ? reading.plausible(newestMs) : UNKNOWN;
+        return Math.max(reading.plausible(timeMs), followedMs - topicDelayMs);
     }
 
     /** Adds this to offset metadata. */

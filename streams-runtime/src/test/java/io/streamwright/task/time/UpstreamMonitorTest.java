@@ -110,7 +110,7 @@ class UpstreamMonitorTest {
                 topology,
                 () -> tasks,
                 "app",
-                new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs, true),
+                new TimeSettings(true, IDLE_MS, -1, -1, -1, null, commitIntervalMs, true),
                 Reflection.newProxy(
                         EngineLog.class,
                         (proxy, method, arguments) -> method.getName().equals("topics") ? topics() : isThrottled),

@@ -172,7 +172,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     private boolean isTooFull(TimeOrderedBuffer<K, V> waiting) {
-        if (!rule.limits.emitsEarly() && clock().timeMs() < waiting.streamTimeMs()) {
+        if (!rule.limits.emitsEarly() && clock().isBehindRecords()) {
             // Failing would repeat at every restart, because time advances only after the backlog is read.
             return false;
         }

@@ -1,0 +1,312 @@
+package io.streamwright.runtime;
+
+import static io.streamwright.runtime.AppHarness.LONG;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.SlidingWindows;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.state.Stores;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One device's clock is ahead, and the readings of the others still count. */
+class ClockAheadTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final TimeWindows MINUTES = TimeWindows.ofSizeAndGrace(ofMinutes(1), ofMinutes(1));
+
+    private final long nowMs = System.currentTimeMillis();
+    private final long startMs = (nowMs / MINUTE_MS - 20) * MINUTE_MS;
+
+    private AppHarness harness;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        harness = new AppHarness(directory);
+    }
+
+    @AfterEach
+    void close() {
+        harness.close();
+    }
+
+    enum Shape {
+        WINDOWS(in -> rows(in.groupByKey().windowedBy(MINUTES).count())),
+        FINAL_WINDOWS(in -> rows(in.groupByKey()
+                .windowedBy(MINUTES)
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count())),
+        SUPPRESSED(in -> rows(in.groupByKey()
+                .windowedBy(MINUTES)
+                .count()
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded())))),
+        HOPPING(in -> rows(in.groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(ofMinutes(2)).advanceBy(ofMinutes(1)))
+                .count())),
+        SLIDING(in -> rows(in.groupByKey()
+                .windowedBy(SlidingWindows.ofTimeDifferenceWithNoGrace(ofMinutes(1)))
+                .count())),
+        SESSIONS(in -> rows(in.groupByKey()
+                .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(ofMinutes(1)))
+                .count())),
+        REPARTITIONED_TWICE(in -> rows(in.repartition()
+                .selectKey((key, _) -> key + "-again")
+                .groupByKey()
+                .windowedBy(MINUTES)
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count())),
+        LEFT_JOIN(in -> in.leftJoin(
+                        in.filter((_, value) -> value.endsWith("0")),
+                        (left, right) -> left + "+" + right,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(ofMinutes(1)))
+                .selectKey((key, value) -> key + value)),
+        VERSIONED_TABLE(in -> in.toTable(Materialized.<String, String>as(
+                        Stores.persistentVersionedKeyValueStore("rows", ofMinutes(1))))
+                .toStream()
+                .selectKey((key, value) -> key + value));
+
+        @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
+        private final Function<KStream<String, String>, KStream<String, String>> results;
+
+        Shape(Function<KStream<String, String>, KStream<String, String>> results) {
+            this.results = results;
+        }
+
+        Topology topology(String id) {
+            var builder = new StreamsBuilder();
+            results.apply(builder.stream(id + "-in")).to(id + "-out");
+            return builder.build();
+        }
+
+        private static KStream<String, String> rows(KTable<Windowed<String>, Long> counts) {
+            return counts.mapValues(count -> count.toString()).toStream((key, _) -> key.toString());
+        }
+    }
+
+    static Stream<Arguments> shapes() {
+        return Stream.of(Shape.values())
+                .map(shape -> Arguments.of(shape, shape.ordinal() % 3 == 2 ? "microseconds" : "50 minutes"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("shapes")
+    void oneDeviceIsAhead_othersGetTheSameResults_alsoAfterARestore(Shape shape, String skew)
+            throws InterruptedException {
+        String expected = create(2);
+        write(expected, "device", 0, 100, this::punctual);
+        run(shape, expected);
+
+        String id = create(2);
+        write(id, "device", 0, 10, this::punctual);
+        write(id, "ahead", 0, 4, n -> skew.equals("microseconds") ? nowMs * 1_000 : nowMs + 50 * MINUTE_MS + n);
+        write(id, "device", 10, 40, this::punctual);
+        run(shape, id);
+        write(id, "device", 40, 100, this::punctual);
+        run(shape, id);
+
+        assertThat(results(id, "device")).isNotEmpty().isEqualTo(results(expected, "device"));
+    }
+
+    @Test
+    void firstRecordIsAhead_itCountsInItsOwnWindow() throws InterruptedException {
+        String id = create(1);
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        write(id, "device", 0, 100, this::punctual);
+
+        run(Shape.WINDOWS, id);
+
+        assertThat(counted(id, "device")).isEqualTo(100);
+        assertThat(counted(id, "ahead")).isEqualTo(1);
+    }
+
+    @Test
+    void partitionHasOnlyTheDeviceThatIsAhead_idlePartitionsDoNotFollowIt() throws InterruptedException {
+        String id = create(2);
+        var builder = new StreamsBuilder();
+        Shape.WINDOWS.results.apply(builder.<String, String>stream(id + "-in").repartition()).to(id + "-out");
+        try (StreamsApp app = withoutState(builder.build(), id)) {
+            harness.write(
+                    id + "-in",
+                    IntStream.range(0, 10)
+                            .mapToObj(n -> record(id, keyIn(0), n, nowMs + 50 * MINUTE_MS + n))
+                            .toList());
+            for (int from : List.of(0, 50)) {
+                harness.write(
+                        id + "-in",
+                        IntStream.range(from, from + 50)
+                                .mapToObj(n -> record(id, keyIn(1), n, punctual(n)))
+                                .toList());
+                if (from == 0) {
+                    app.start();
+                }
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            }
+        }
+
+        assertThat(counted(id, keyIn(1))).isEqualTo(100);
+    }
+
+    @Test
+    void backlogOfTwoInputs_recordThatIsAheadDoesNotHoldItsPartitionBack() throws InterruptedException {
+        String id = create(1);
+        harness.createTopic("other-in", 1);
+        write(id, "device", 0, 10, this::punctual);
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        write(id, "device", 10, 100, this::punctual);
+        write("other", "device", 0, 100, this::punctual);
+        var builder = new StreamsBuilder();
+        Shape.WINDOWS.results.apply(builder.stream(List.of(id + "-in", "other-in"))).to(id + "-out");
+
+        run(builder.build(), id);
+
+        assertThat(counted(id, "device")).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void forecasts_closeTheirWindows(int punctualRecords) throws InterruptedException {
+        String id = create(1);
+        long firstMs = startMs + 60 * MINUTE_MS;
+        write(id, "device", 0, punctualRecords, this::punctual);
+        write(id, "forecast", 0, 10, n -> firstMs + n * MINUTE_MS);
+        run(Shape.FINAL_WINDOWS, id);
+        write(id, "forecast", 10, 20, n -> firstMs + n * MINUTE_MS);
+        run(Shape.FINAL_WINDOWS, id);
+
+        assertThat(counted(id, "forecast")).isEqualTo(18);
+    }
+
+    @Test
+    void recordFromTheFutureShouldCloseWindows_statusNamesTheSettingThatLetsIt() throws InterruptedException {
+        String id = create(1);
+        write(id, "device", 0, 5, this::punctual);
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        try (StreamsApp app = withoutState(Shape.FINAL_WINDOWS.topology(id), id)) {
+            app.start();
+            await().atMost(LONG).until(() -> app.status().toString().contains("stream.time.max.ahead.ms"));
+        }
+        assertThat(counted(id, "device")).isZero();
+
+        write(id, "ahead", 1, 2, _ -> nowMs + 50 * MINUTE_MS);
+        run(Shape.FINAL_WINDOWS.topology(id), id, "stream.time.max.ahead.ms", "-1");
+
+        assertThat(counted(id, "device")).isEqualTo(5);
+    }
+
+    @Test
+    void recordIsAhead_suppressionKeepsItsLimit() {
+        String id = create(1);
+        write(id, "ahead", 0, 1, _ -> nowMs * 1_000);
+        write(id, "device", 0, 10, this::punctual);
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream(id + "-in")
+                .groupByKey()
+                .windowedBy(MINUTES)
+                .count()
+                .suppress(Suppressed.untilWindowCloses(
+                        Suppressed.BufferConfig.maxRecords(2).shutDownWhenFull()));
+
+        try (StreamsApp app = withoutState(builder.build(), id)) {
+            app.start();
+
+            assertThat(AppHarness.awaitFailure(app)).hasStackTraceContaining("exceeded its buffer limit");
+        }
+    }
+
+    private long punctual(int reading) {
+        return startMs + reading * 10_000L;
+    }
+
+    /** Returns a key of that partition of two. */
+    private static String keyIn(int partition) {
+        return IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> "key" + n)
+                .filter(key -> Utils.toPositive(
+                                        Utils.murmur2(key.getBytes(UTF_8)))
+                                % 2
+                        == partition)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String create(int partitions) {
+        String id = UUID.randomUUID().toString();
+        harness.createTopic(id + "-in", partitions);
+        harness.createTopic(id + "-out", 1);
+        return id;
+    }
+
+    private void write(String id, String device, int from, int to, IntToLongFunction timestamp) {
+        harness.write(
+                id + "-in",
+                IntStream.range(from, to)
+                        .mapToObj(n -> record(id, device + n % 4, n, timestamp.applyAsLong(n)))
+                        .toList());
+    }
+
+    private static ProducerRecord<String, String> record(String id, String key, int reading, long timestamp) {
+        return new ProducerRecord<>(id + "-in", null, timestamp, key, "reading-" + reading);
+    }
+
+    private StreamsApp withoutState(Topology topology, String id, String... settings) {
+        var all = harness.settings(settings);
+        all.put("application.id", id);
+        all.put("watermark.idle.ms", "0");
+        StreamsApp app = harness.app(topology, all);
+        app.cleanUp();
+        return app;
+    }
+
+    private void run(Shape shape, String id) throws InterruptedException {
+        run(shape.topology(id), id);
+    }
+
+    private void run(Topology topology, String id, String... settings) throws InterruptedException {
+        try (StreamsApp app = withoutState(topology, id, settings)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+        }
+    }
+
+    private Map<String, String> results(String id, String device) {
+        Map<String, String> latest = new HashMap<>();
+        harness.read(id + "-out", new StringDeserializer()).stream()
+                .filter(record -> record.key().contains(device))
+                .forEach(record -> latest.compute(record.key(), (_, _) -> record.value()));
+        return latest;
+    }
+
+    private long counted(String id, String device) {
+        return results(id, device).values().stream().mapToLong(Long::parseLong).sum();
+    }
+}
