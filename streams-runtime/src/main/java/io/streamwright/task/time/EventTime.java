@@ -122,6 +122,7 @@ public final class EventTime implements TableGate.Upstream {
         long toleranceMs = layout.settings.toleranceMs();
         this.ahead = toleranceMs < 0 ? Map.of() : Maps.toMap(queues, _ -> new AheadRecords(toleranceMs, monitor.clock));
         timed.stores().stream().map(clocks::nodes).forEach(users -> users.forEach(user -> user.sharesStore(users)));
+        clocks.nodes(timed.sinks().values()).forEach(NodeTime::feedsTasks);
     }
 
     /** Resets all times to their committed values, and initializes the operators. The queues must have been reset. */
@@ -154,10 +155,11 @@ public final class EventTime implements TableGate.Upstream {
                         queue,
                         layout.sourcesOf(queue.partition()),
                         layout.hasWatermark(queue.partition().topic()),
+                        layout.isShared(queue.partition().topic()),
                         idleAdvanceMs,
                         saved));
         // Behind a repartition, the watermark already keeps time from following what the writers have held back.
-        ahead.forEach((queue, rule) -> queue.judgeAheadBy(input(queue).hasWatermark ? null : rule));
+        ahead.forEach((queue, rule) -> queue.judgeAheadBy(input(queue).isSource ? rule : null));
         clocks.follow(
                 Maps.toMap(inputs.values(), input -> Objects.requireNonNull(sources.get(input.queue.partition()))),
                 layout.settings);

@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -41,6 +42,28 @@ record InputProgress(
         long idleAt = now.isSilent(partition, earlier) ? now.arrivals(partition) : LIVE;
         long limitMs = idleAt == LIVE ? UNKNOWN : Long.MAX_VALUE;
         return new InputProgress(UNKNOWN, UNKNOWN, limitMs, NOTHING_HELD, UNKNOWN, leaderMs, earlierMs, 0, idleAt);
+    }
+
+    /**
+     * Returns the progress of one partition of a source, given this progress of the application's own writers. Those only hold its time back:
+     * other producers may write it too, and its extractor may give other timestamps. While they are silent, they follow the partition's records.
+     */
+    InputProgress inSource(TopicPartition partition, Reading now, Reading earlier) {
+        InputProgress source = ofSource(partition, now, earlier);
+        boolean isIdle = idleAt != LIVE
+                && source.idleAt != LIVE
+                && source.leaderMs == source.earlierLeaderMs
+                && now.hasReached(Set.of(partition), now, Reading.Position::offset);
+        return new InputProgress(
+                Watermark.following(timeMs, limitMs, earlier.partitionTimeMs(partition) - delayMs),
+                UNKNOWN,
+                Math.min(source.limitMs, Math.max(timeMs, limitMs)),
+                heldLimitMs,
+                UNKNOWN,
+                source.leaderMs,
+                source.earlierLeaderMs,
+                delayMs,
+                isIdle ? source.idleAt + idleAt : LIVE);
     }
 
     /** Returns the name under which a task commits the {@link #idleAt} of an input. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event time of one input partition of a task. For a repartition topic that is the time of the slowest writer, and for
- * a source its partition time. A reading applies once the task has consumed up to the end offset that was read with it.
+ * a source its partition time. For a source that the application writes too, it is the lower of both. A reading applies once the task has consumed up to the end offset that was read with it.
  *
  * <p>Confined to the task's thread.
  */
@@ -24,6 +24,9 @@ final class InputTime {
 
     final InputQueue queue;
     final boolean hasWatermark;
+
+    /** Whether its time is at most that of its own records, because other producers may write it. */
+    final boolean isSource;
 
     private final Set<TopicPartition> sources;
     private final boolean advancesWhenIdle;
@@ -47,13 +50,15 @@ final class InputTime {
             InputQueue queue,
             Set<TopicPartition> sources,
             boolean hasWatermark,
+            boolean isShared,
             long idleAdvanceMs,
             OffsetValues saved) {
         this.queue = queue;
         this.sources = sources;
         this.hasWatermark = hasWatermark;
+        this.isSource = isShared || !hasWatermark;
         this.advancesWhenIdle = idleAdvanceMs >= 0;
-        this.idleAdvance = advancesWhenIdle && !hasWatermark ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
+        this.idleAdvance = advancesWhenIdle && isSource ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
         this.timeKey = timeKey(topic());
         this.floorKey = floorKey(topic());
         this.passedIdleAt = saved.get(InputProgress.idleKey(topic()));
@@ -114,12 +119,13 @@ final class InputTime {
 
     /** Returns the time that the input has reached by itself. It never decreases. */
     long ownMs() {
-        return hasWatermark ? applied.ownMs : Math.max(queue.partitionTime(), floorMs());
+        long writersMs = hasWatermark ? applied.ownMs : Long.MAX_VALUE;
+        return isSource ? Math.min(writersMs, Math.max(queue.partitionTime(), floorMs())) : writersMs;
     }
 
     /** Returns the time that a node has if it receives all records of the input. */
     long floorMs() {
-        return hasWatermark ? applied.floorMs : idleAdvance == null ? queue.partitionTime() : idleAdvance.timeMs();
+        return !isSource ? applied.floorMs : idleAdvance == null ? queue.partitionTime() : idleAdvance.timeMs();
     }
 
     /** Returns the highest time that the task has taken from this input, or knows that it has reached. */
@@ -153,7 +159,7 @@ final class InputTime {
     Watermark watermark() {
         long floor = !advancesWhenIdle ? UNKNOWN : isIdle() && floorMs() == UNKNOWN ? timeMs() : floorMs();
         long lead = hasWatermark ? Math.max(0, queue.partitionTime() - applied.ownMs) : 0;
-        long sharedLead = hasWatermark ? latest.newestMs() - applied.ownMs : 0;
+        long sharedLead = !hasWatermark ? 0 : isSource ? Long.MAX_VALUE : latest.newestMs() - applied.ownMs;
         long heldLimit = Watermark.following(ownMs(), latest.heldLimitMs(), timeMs());
         return new Watermark(
                 ownMs(),
@@ -206,7 +212,8 @@ final class InputTime {
         if (hasWatermark) {
             saved.put(timeKey, applied.ownMs);
             saved.put(floorKey, applied.floorMs);
-        } else if (idleAdvance != null) {
+        }
+        if (idleAdvance != null) {
             idleAdvance.save(saved);
         }
     }

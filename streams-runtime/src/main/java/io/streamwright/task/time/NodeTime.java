@@ -9,7 +9,6 @@ import io.streamwright.task.input.OffsetValues;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopologyNode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,7 +41,6 @@ public final class NodeTime {
     private final List<NodeTime> parents;
     private final boolean builtIn;
     private final boolean hasStores;
-    private final boolean repartitions;
     /** The calls and timers that its records have passed, parents first. */
     private final Set<OperatorWork> workBefore = new LinkedHashSet<>();
     /** For each of those operators, whether the calls have ended that were the first to be seen pending. */
@@ -54,6 +52,7 @@ public final class NodeTime {
 
     private @Nullable SharedClock clock;
     private @Nullable OperatorWork work;
+    private boolean feedsTasks;
     private boolean waits;
     private boolean storeWaits;
     private boolean punctuates;
@@ -88,9 +87,6 @@ public final class NodeTime {
         ProcessorNode processor = node instanceof ProcessorNode found ? found : null;
         this.builtIn = processor == null || processor.work().isBuiltIn();
         this.hasStores = processor != null && !processor.stores().isEmpty();
-        this.repartitions = node instanceof SinkNode sink
-                && sink.target() instanceof SinkNode.FixedTopic fixed
-                && fixed.topic().internal();
     }
 
     /** Returns whether the node is a source, a sink or a DSL operator, as opposed to a user's processor. */
@@ -100,10 +96,15 @@ public final class NodeTime {
 
     /**
      * Returns whether any time depends on {@link #received} and {@link #forwarded}: the shift of a user's processor, the expiry
-     * of a store, or the progress on a repartition topic.
+     * of a store, or the progress on a topic that the application reads.
      */
     public boolean needsRecords() {
-        return !builtIn || !storeUsers.isEmpty() || repartitions;
+        return !builtIn || !storeUsers.isEmpty() || feedsTasks;
+    }
+
+    /** Notes that the node writes a topic that the application reads. */
+    void feedsTasks() {
+        feedsTasks = true;
     }
 
     /** Notes a record that has reached the node. */

@@ -36,7 +36,7 @@ record Progress(
                 input -> layout.hasWatermark(input.topic())
                         ? newTopics
                                 .getOrDefault(input.topic(), TopicProgress.NONE)
-                                .input()
+                                .inputOf(input, layout, now, earlier)
                         : InputProgress.ofSource(input, now, earlier));
         OffsetValues all = now.saved(
                 layout.sharedKeys.isEmpty() ? Set.of() : now.positions().keySet());

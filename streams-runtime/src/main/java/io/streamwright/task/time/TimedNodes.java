@@ -28,12 +28,13 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
- * The nodes, stores and repartition topics of a sub-topology that depend on event time.
+ * The nodes and stores of a sub-topology that depend on event time, and the topics that it writes for the application itself.
  *
- * @param sources by repartition topic, the source nodes whose records can reach it. Edges to earlier nodes are ignored, so
- *     that this relation has no cycle, although a foreign-key join makes sub-topologies feed each other.
- * @param sinks by repartition topic, the nodes that write it
- * @param heldTopics the repartition topics behind a node that may hold results, calls or timers
+ * @param sources by topic, the source nodes whose records can reach it. Edges to earlier nodes are ignored, so that repartition
+ *     topics form no cycle, although a foreign-key join makes sub-topologies feed each other.
+ * @param sinks by topic, the nodes that write it
+ * @param sharedTopics those that are no repartition topics, and may have other producers too
+ * @param heldTopics the topics behind a node that may hold results, calls or timers
  * @param stores for each store that expires or buffers entries by time, the nodes that use it, parents first
  * @param usesTime whether there is such a store, a stream that waits for a repartitioned table, a call, a timer or a
  *     user's processor
@@ -45,6 +46,7 @@ import java.util.stream.Collectors;
 record TimedNodes(
         SetMultimap<String, String> sources,
         SetMultimap<String, String> sinks,
+        Set<String> sharedTopics,
         Set<String> heldTopics,
         List<List<String>> stores,
         boolean usesTime,
@@ -57,6 +59,7 @@ record TimedNodes(
         SetMultimap<String, String> ofNode = HashMultimap.create();
         SetMultimap<String, String> sources = HashMultimap.create();
         SetMultimap<String, String> sinks = HashMultimap.create();
+        Set<String> sharedTopics = new HashSet<>();
         Set<String> processors = new HashSet<>();
         for (TopologyNode node : subTopology.nodes()) {
             node.parents().forEach(parent -> ofNode.putAll(node.name(), List.copyOf(ofNode.get(parent))));
@@ -64,7 +67,10 @@ record TimedNodes(
                 case SourceNode _ -> ofNode.put(node.name(), node.name());
                 case ProcessorNode processor when !processor.work().isBuiltIn() -> processors.add(node.name());
                 case SinkNode sink
-                when sink.target() instanceof SinkNode.FixedTopic(TopicRef topic) && topic.internal() -> {
+                when sink.target() instanceof SinkNode.FixedTopic(TopicRef topic) && isRead(topic, topology) -> {
+                    if (!topic.internal()) {
+                        sharedTopics.add(topic.name());
+                    }
                     sinks.put(topic.resolve(applicationId), node.name());
                     sources.putAll(topic.resolve(applicationId), ofNode.get(node.name()));
                 }
@@ -94,6 +100,7 @@ record TimedNodes(
         return new TimedNodes(
                 sources,
                 sinks,
+                sharedTopics,
                 heldTopics,
                 stores,
                 usesTime,
@@ -101,6 +108,13 @@ record TimedNodes(
                 new TimeTable(columns),
                 node -> depths.computeIfAbsent(node, _ -> depthOf(node, topology)),
                 Suppliers.memoize(() -> InputOrder.fixedIn(subTopology, topology)));
+    }
+
+    private static boolean isRead(TopicRef topic, Blueprint topology) {
+        return topic.internal()
+                || topology.subTopologies().stream()
+                        .flatMap(part -> part.sources().stream())
+                        .anyMatch(source -> source.reads(topic));
     }
 
     private static int depthOf(String node, Blueprint topology) {

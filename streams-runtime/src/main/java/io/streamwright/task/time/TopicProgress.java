@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Combines what the writers of one repartition topic have committed.
+ * Combines what the tasks have committed that write one of the application's inputs.
  *
  * <p>The topic's time is that of its slowest writer. A writer is <em>silent</em> if it has written nothing for the idle
  * time, and has committed the input that existed before. It then counts as having reached the time that the leading writer
@@ -112,9 +112,15 @@ record TopicProgress(
                 slowest(writers, writer -> stands && !writer.isSilent && writer.lag == 0, now));
     }
 
+    /** Returns the progress of one of the topic's partitions. */
+    InputProgress inputOf(TopicPartition partition, WatermarkLayout layout, Reading now, Reading earlier) {
+        return layout.isShared(partition.topic()) ? input.inSource(partition, now, earlier) : input;
+    }
+
     private static InputProgress combine(
             List<Writer> writers, WatermarkLayout.Topic topic, WatermarkLayout layout, Reading now, Reading earlier) {
-        Set<TopicPartition> partitions = topic.partitions();
+        // In a shared topic, each partition becomes idle by itself.
+        Set<TopicPartition> partitions = topic.isShared() ? Set.of() : topic.partitions();
         var leaders = Leaders.of(topic, layout.settings, now);
         long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
         long earlierLeaderMs = highest(writers, writer -> leaders.timeMs(writer.spec, writer.earlier, delayMs, earlier));
@@ -185,7 +191,10 @@ record TopicProgress(
             long idleAt = isSilent && saved.get(Reading.PROCESSED) == OffsetValues.NONE ? 0 : LIVE;
             for (TopicPartition input : inputs) {
                 TopicProgress topic = upstream.get(input.topic());
-                long inputIdleAt = (topic == null ? InputProgress.ofSource(input, now, earlier) : topic.input).idleAt();
+                long inputIdleAt = (topic == null
+                                ? InputProgress.ofSource(input, now, earlier)
+                                : topic.inputOf(input, layout, now, earlier))
+                        .idleAt();
                 // A task that waits for an input may have results to emit when that becomes idle.
                 boolean waits = layout.hasWatermark(input.topic())
                         && !now.position(input).mayLackMarker();

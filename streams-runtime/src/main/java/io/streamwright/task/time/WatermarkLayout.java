@@ -1,10 +1,13 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import com.google.common.graph.SuccessorsFunction;
+import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
@@ -20,9 +23,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides which repartition topics have a watermark, and which tasks write them. Nothing changes after construction. */
+/** Decides which of the topics that the application writes and reads have a watermark, and which tasks write them. Nothing changes after construction. */
 final class WatermarkLayout {
-    /** The repartition topics on whose time a node depends, upstream first, whatever the partition counts. */
+    /** The topics of the application's writers on whose time a node depends, upstream first, whatever the partition counts. */
     final Map<String, Topic> topics = new LinkedHashMap<>();
     /** The partitions that each reading must cover. */
     final Set<TopicPartition> partitions = new HashSet<>();
@@ -43,6 +46,7 @@ final class WatermarkLayout {
 
     private final List<TaskSpec> tasks;
     private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
+    private final Set<String> shared = new HashSet<>();
     private final Set<String> readBesideOthers = new HashSet<>();
 
     WatermarkLayout(
@@ -74,6 +78,9 @@ final class WatermarkLayout {
                 }
             });
         }
+        timedNodes.values().forEach(timed -> shared.addAll(timed.sharedTopics()));
+        // Time cannot wait for records that it causes itself.
+        shared.stream().filter(this::feedsItself).toList().forEach(writers::removeAll);
         tasks.stream()
                 .filter(task -> settings.watermarks() && timed(task.id()).usesTime())
                 .forEach(task -> task.inputs().keySet().forEach(input -> add(input.topic())));
@@ -85,7 +92,15 @@ final class WatermarkLayout {
             }
         }
         partitions.forEach(one -> sourcePartitionCounts.merge(one.topic(), one.partition() + 1, Math::max));
-        sourcePartitionCounts.keySet().removeAll(writers.keySet());
+        sourcePartitionCounts.keySet().removeIf(topic -> writers.containsKey(topic) && !shared.contains(topic));
+    }
+
+    private boolean feedsItself(String topic) {
+        SuccessorsFunction<String> inputsOf = written -> writers.get(written).stream()
+                .flatMap(writer -> writer.inputs.stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        return Iterables.contains(Traverser.forGraph(inputsOf).breadthFirst(inputsOf.successors(topic)), topic);
     }
 
     private void add(String topic) {
@@ -101,11 +116,15 @@ final class WatermarkLayout {
                 && filling.stream().noneMatch(task -> task.id().equals(all.getFirst().task))
                 && !timed(all.getFirst().task).heldTopics().contains(topic)
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
+        boolean isShared = shared.contains(topic);
         boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
+        if (isShared && !hasWatermark) {
+            return; // it is like any other source
+        }
         Set<TopicPartition> sources = sourcesOf(inputs);
-        // Without a watermark, each partition of a repartition topic has its own time, and becomes idle alone.
+        // In a shared topic, or without a watermark, each partition has its own time, and becomes idle alone.
         Set<TopicPartition> apart = inputs.stream()
-                .filter(input -> topics.containsKey(input.topic()) && !hasWatermark(input.topic()))
+                .filter(input -> topics.containsKey(input.topic()) && (isShared(input.topic()) || !hasWatermark(input.topic())))
                 .collect(Collectors.toSet());
         Set<Writer> fedByAll = all.stream()
                 .filter(writer -> writer.inputs.containsAll(apart)
@@ -113,7 +132,7 @@ final class WatermarkLayout {
                 .collect(Collectors.toSet());
         topics.put(
                 topic,
-                new Topic(partitionsByTopic.get(topic), all, inputs, sources, fedByAll, isOrdered, hasWatermark));
+                new Topic(partitionsByTopic.get(topic), all, inputs, sources, fedByAll, isOrdered, isShared, hasWatermark));
     }
 
     /** Returns the source partitions whose records can reach an input partition. */
@@ -172,13 +191,20 @@ final class WatermarkLayout {
         return found != null && found.hasWatermark;
     }
 
+    /** Returns whether one of the {@link #topics} is no repartition topic. */
+    boolean isShared(String topic) {
+        Topic found = topics.get(topic);
+        return found != null && found.isShared;
+    }
+
     /**
-     * A repartition topic.
+     * A topic that the application writes and reads.
      *
      * @param inputs those of all its writers
      * @param sources the source partitions whose records can reach it
      * @param fedByAll the writers that the time of all those reaches, and which are therefore idle only if all writers are
      * @param isOrdered whether it keeps the order of one source partition, so that there is no slower writer to wait for
+     * @param isShared whether it is the user's topic, which other producers may write too
      */
     record Topic(
             Set<TopicPartition> partitions,
@@ -187,8 +213,9 @@ final class WatermarkLayout {
             Set<TopicPartition> sources,
             Set<Writer> fedByAll,
             boolean isOrdered,
+            boolean isShared,
             boolean hasWatermark) {}
 
-    /** A task that writes a repartition topic, with the input partitions whose records can reach that topic. */
+    /** A task that writes such a topic, with the input partitions whose records can reach that topic. */
     record Writer(TaskId task, String topic, Set<TopicPartition> inputs) {}
 }

@@ -105,7 +105,7 @@ class SharedClockTest {
 
     private void followInput() {
         clocks.follow(
-                Map.of(new InputTime(queue, Set.of(queue.partition()), false, -1, new OffsetValues()), "source"),
+                Map.of(new InputTime(queue, Set.of(queue.partition()), false, false, -1, new OffsetValues()), "source"),
                 TimeSettings.of(CONFIG));
     }
 

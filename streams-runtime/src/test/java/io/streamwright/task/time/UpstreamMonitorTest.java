@@ -60,7 +60,7 @@ class UpstreamMonitorTest {
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
     private final InputTime watermark =
-            new InputTime(queue, Set.of(source(0), source(1)), true, -1, new OffsetValues());
+            new InputTime(queue, Set.of(source(0), source(1)), true, false, -1, new OffsetValues());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
