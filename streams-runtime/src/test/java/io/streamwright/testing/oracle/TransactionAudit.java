@@ -11,6 +11,7 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
 import io.streamwright.store.RowEdits;
+import io.streamwright.store.SkipStores;
 import io.streamwright.task.Task;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -84,7 +86,7 @@ final class TransactionAudit {
                 tasks.stream().flatMap(task -> app.sinksOf(task).stream()).collect(Collectors.toSet());
         for (TopicPartition written : transaction.partitions()) {
             if (!changelogs.contains(written)
-                    && tasks.stream().noneMatch(task -> hasEditsIn(task, written))
+                    && tasks.stream().noneMatch(task -> hasStoreBeside(task, written))
                     && !sinks.contains(written.topic())
                     && !written.equals(app.cluster().offsetsPartition().name())) {
                 throw new Violation(ATOMIC, transaction + " writes " + written + " without the offsets of its writer");
@@ -102,12 +104,12 @@ final class TransactionAudit {
         tasks.forEach(task -> checkWatermarks(task, next));
     }
 
-    /** A start adds a store for the edits that a restore has left. */
-    private boolean hasEditsIn(TaskSpec task, TopicPartition changelog) {
+    /** A start adds stores for the edits that a restore has left, and for skipped updates. */
+    private boolean hasStoreBeside(TaskSpec task, TopicPartition changelog) {
         return changelog.partition() == task.id().partition()
                 && task.subTopology().stores().stream()
-                        .anyMatch(store ->
-                                changelog.topic().equals(app.id() + "-" + RowEdits.storeOf(store) + "-changelog"));
+                        .flatMap(store -> Stream.of(RowEdits.storeOf(store), SkipStores.storeOf(store)))
+                        .anyMatch(store -> changelog.topic().equals(app.id() + "-" + store + "-changelog"));
     }
 
     private void checkStart(SimulatedInstance sender, TaskSpec spec) {
