@@ -154,6 +154,24 @@ public record Deployment(
                         && obstacleToMending(output).isEmpty()));
     }
 
+    /** Returns the requests for the rows that outputs lack, by those outputs. */
+    public Map<String, Entry.Mend> resends() {
+        return outputTopics.values().stream()
+                .flatMap(topic -> topic.resend().stream())
+                .collect(Collectors.toMap(Entry.Mend::output, request -> request));
+    }
+
+    /** Ends a request for the rows that an output lacks, unless another has replaced it. The output is outdated if a row has failed. */
+    public Deployment withoutResend(Entry.Mend request, boolean hasFailed) {
+        String output = request.output();
+        if (!request.equals(resends().get(output))) {
+            return this;
+        }
+        return withOutputTopics(Maps.transformEntries(
+                        outputTopics, (name, topic) -> name.equals(output) ? topic.withResend(Optional.empty()) : topic))
+                .withOutdatedOutputs(hasFailed ? Set.of(output) : Set.of());
+    }
+
     /** Marks some outputs as possibly different from their tables. That ends a mend of one, whose rows so far may not count. */
     public Deployment withOutdatedOutputs(Set<String> names) {
         Deployment marked = withOutdated(names, true);

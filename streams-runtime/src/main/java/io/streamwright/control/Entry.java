@@ -200,6 +200,12 @@ public sealed interface Entry {
             IDLE
         }
 
+        /** Returns the first step of a new run. */
+        public static Mend first(String output, long maxAgeMs) {
+            // Nonces follow each other, and the id must leave room for those of its steps.
+            return new Mend(Long.rotateLeft(Nonces.next(), Integer.SIZE), 0, Stage.SEND, output, maxAgeMs);
+        }
+
         public long stepId() {
             return id + step;
         }

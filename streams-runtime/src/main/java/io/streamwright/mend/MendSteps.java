@@ -12,7 +12,6 @@ import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.control.topic.DeploymentWriter.Session;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Causes;
-import io.streamwright.loop.Nonces;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,8 +60,7 @@ final class MendSteps implements AutoCloseable {
         this.progress = progress;
         long maxAgeMs = AgeLimits.maxAgeMs(
                 application.log().topics().effectiveConfig(output).orElse(Map.of()));
-        // Nonces follow each other, and the id must leave room for those of its steps.
-        this.request = new Mend(Long.rotateLeft(Nonces.next(), Integer.SIZE), 0, Stage.SEND, output, maxAgeMs);
+        this.request = Mend.first(output, maxAgeMs);
         this.reportedAtMs = time.monotonicMs();
     }
 

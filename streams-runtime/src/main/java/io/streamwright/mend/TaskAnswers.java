@@ -21,7 +21,7 @@ record TaskAnswers(Map<Integer, MendMark> marks, long offsets) {
         Map<TopicPartition, OffsetAndMetadata> committed = application.offsets();
         Map<Integer, MendMark> marks = new HashMap<>();
         committed.forEach((input, offset) -> MendMark.in(
-                        CommittedTime.decode(offset.metadata()).saved())
+                        CommittedTime.decode(offset.metadata()).saved(), MendMark.OF_COMMAND)
                 .filter(mark -> mark.stepId() == request.stepId())
                 .ifPresent(mark -> marks.put(input.partition(), mark)));
         return new TaskAnswers(

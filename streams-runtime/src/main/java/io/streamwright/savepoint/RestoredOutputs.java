@@ -377,7 +377,7 @@ final class RestoredOutputs implements AutoCloseable {
                 .map(all -> restored.withOutputs(
                         Maps.transformValues(all, output -> output.isWritten() ? output : output.with(false, true))))
                 .orElse(restored)
-                .withOutputTopics(before.outputTopics())
+                .withOutputTopics(Maps.transformValues(before.outputTopics(), OutputTopic::startingOver))
                 .withOutdatedOutputs(plan.shadow.isShadow() ? Set.of() : uncorrected)
                 .withCorrections(Entry.Corrections.of(recorded));
     }

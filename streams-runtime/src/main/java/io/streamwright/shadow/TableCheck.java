@@ -246,6 +246,9 @@ record TableCheck(
             return Optional.of(
                     "the original has not finished correcting it after a restore or rebuild, which it does once it has caught up");
         }
+        if (theirs.resends().containsKey(output)) {
+            return Optional.of("the original has not finished sending it the rows that it lacks");
+        }
         if (described(theirs, output).stream().anyMatch(TableOutput::isOutdated)) {
             return Optional.of("a deployment or restore of the original has left it outdated");
         }

@@ -64,7 +64,7 @@ public final class RandomEntries {
             case 15 -> new Entry.Corrections(number(), some(this::correction), name(), names());
             case 16 ->
                 new Entry.OutputTopics(
-                        byName(() -> new OutputTopic(topicId(), flag(), maybe(() -> name() + " " + name()))));
+                        byName(() -> new OutputTopic(topicId(), flag(), maybe(() -> name() + " " + name()), maybe(() -> new Entry.Mend(number(), count(), Entry.Mend.Stage.SEND, name(), number())))));
             case 17 -> new Entry.Mend(number(), count(), oneOf(List.of(Entry.Mend.Stage.values())), name(), number());
             default -> new Entry.Noted(Keys.HISTORY_PREFIX + random.nextLong(), event());
         };

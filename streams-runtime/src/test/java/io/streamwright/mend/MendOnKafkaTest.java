@@ -60,8 +60,6 @@ final class MendOnKafkaTest {
 
             try (StreamsApp staying = start(harness, "a", true);
                     StreamsApp leaving = start(harness, "b", true)) {
-                await().atMost(LIMIT)
-                        .until(() -> staying.outdatedOutputs().equals(Set.of(id + "-added", id + "-recreated")));
                 OutputMend command = OutputMend.of(harness.settings("application.id", id))
                         .accepting(OutputMend.OTHER_PRODUCERS)
                         .withProgress(line -> {
@@ -69,8 +67,7 @@ final class MendOnKafkaTest {
                                 leaving.close();
                             }
                         });
-                var mends = CompletableFuture.runAsync(() -> Stream.of("-large", "-added", "-recreated")
-                        .forEach(output -> command.mend(id + output, LIMIT)));
+                var mends = CompletableFuture.runAsync(() -> command.mend(id + "-large", LIMIT));
                 await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
                     update(harness, 3);
                     return mends.isDone();

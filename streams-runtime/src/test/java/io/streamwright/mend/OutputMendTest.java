@@ -104,8 +104,9 @@ final class OutputMendTest extends OutputsFixture {
     }
 
     @Test
-    void newOutput_eachStartWarnsUntilItIsMended() {
+    void newOutputHasOtherRows_eachStartWarnsUntilItIsMended() {
         run((orders, others) -> {}, "a=1");
+        write("out", "b=2");
         for (int start = 0; start < 2; start++) {
             run(ORDERS);
             assertAsksForMend();
@@ -172,17 +173,18 @@ final class OutputMendTest extends OutputsFixture {
     }
 
     @Test
-    void outputWasRecreatedBeforeARestore_logDoesNotCallItCorrectedAndTheMendFillsIt() {
+    void outputWasRecreatedWithOtherRowsBeforeARestore_logDoesNotCallItCorrected() {
         run(ORDERS, "a=1");
         Savepoint backup = save();
         run(ORDERS, "b=2");
         app.cluster().topics().delete("out");
         app.createTopic("out", 1);
+        write("out", "c=3");
         restore(backup);
 
         List<String> ofCorrections = Warnings.of(CorrectionFeed.class, () -> run(ORDERS));
 
-        assertThat(table()).hasToString("{b=2}");
+        assertThat(table()).hasToString("{a=1, b=2, c=3}");
         assertThat(warnings).anyMatch(line -> line.contains("streamwright mend out"));
         assertThat(ofCorrections)
                 .anyMatch(line -> line.contains("has sent its corrections, but output out may differ"));

@@ -230,7 +230,7 @@ public final class CorrectionFeed {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static OffsetValues progressOf(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> committed) {
+    static OffsetValues progressOf(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> committed) {
         return OffsetValues.union(Maps.filterKeys(committed, task.inputs()::containsKey).values().stream()
                 .map(offset -> CommittedTime.decode(offset.metadata()).saved())
                 .toList());

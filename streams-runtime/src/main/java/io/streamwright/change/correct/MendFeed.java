@@ -1,6 +1,7 @@
 package io.streamwright.change.correct;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.fill.Fills;
@@ -13,6 +14,8 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.input.Orders;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,12 +24,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the present step of a mend to an instance's tasks.
+ * Gives the present step of a mend to an instance's tasks: that of the command, and the first step for each output that a start has
+ * found to lack rows.
  *
  * <p>Thread-safe.
  */
@@ -38,6 +44,7 @@ public final class MendFeed {
 
     private final Blueprint topology;
     private final Map<String, OutputPath> paths;
+    private final Set<String> mendable;
     private final Supplier<TaskLayout> layout;
     private final Fills fills;
     private final DeploymentWriter writer;
@@ -46,15 +53,21 @@ public final class MendFeed {
     private final EndCheck end = new EndCheck("a mend's hold");
 
     private final AtomicReference<@Nullable Step> step = new AtomicReference<>();
+    private final EndCheck resendEnd = new EndCheck("sending the rows that an output lacks");
+
+    // Volatile: replaced under the lock, and read by the workers without it.
+    private volatile Map<String, Step> resends = Map.of();
 
     /**
      * Creates a feed without a step.
      *
-     * @param paths the outputs that this instance lets a command mend
+     * @param paths the outputs to which the tasks can send their rows
+     * @param mendable those that this instance lets a command mend
      */
     public MendFeed(
             Blueprint topology,
             Map<String, OutputPath> paths,
+            Set<String> mendable,
             Supplier<TaskLayout> layout,
             Fills fills,
             DeploymentWriter writer,
@@ -62,6 +75,7 @@ public final class MendFeed {
             Executor background) {
         this.topology = topology;
         this.paths = Map.copyOf(paths);
+        this.mendable = Set.copyOf(mendable);
         this.layout = layout;
         this.fills = fills;
         this.writer = writer;
@@ -74,12 +88,25 @@ public final class MendFeed {
         Set<String> outputs = Set.copyOf(
                 Maps.filterValues(paths, path -> writes(task.definition().subTopology(), path))
                         .keySet());
-        if (!outputs.isEmpty()) {
-            var source = new TaskMend(this, task, outputs);
-            task.addKeeper(source);
-            task.addSource(source);
-            task.holdWhile(source::isHolding);
+        if (!Collections.disjoint(outputs, mendable)) {
+            TaskMend ofCommand = add(task, MendMark.OF_COMMAND, () -> {
+                Step latest = step.get();
+                return latest != null && outputs.contains(latest.request.output()) ? latest : null;
+            });
+            task.holdWhile(ofCommand::isHolding);
         }
+        ImmutableSortedSet.copyOf(outputs).forEach(output -> add(task, prefixOf(output), () -> resends.get(output)));
+    }
+
+    private TaskMend add(TaskAccess task, String prefix, Supplier<@Nullable Step> steps) {
+        var source = new TaskMend(this, task, prefix, steps);
+        task.addKeeper(source);
+        task.addSource(source);
+        return source;
+    }
+
+    private static String prefixOf(String output) {
+        return "resend/" + output + "/";
     }
 
     private static boolean writes(SubTopology nodes, OutputPath path) {
@@ -88,9 +115,21 @@ public final class MendFeed {
 
     /** Takes a request that has changed. The caller wakes the workers. */
     public void follow(Optional<Entry.Mend> request) {
-        step.set(request.filter(next -> next.stage() != Entry.Mend.Stage.IDLE && paths.containsKey(next.output()))
+        step.set(request.filter(next -> next.stage() != Entry.Mend.Stage.IDLE && mendable.contains(next.output()))
                 .map(this::stepFor)
                 .orElse(null));
+    }
+
+    /** Takes the requests for the rows that outputs lack, and returns whether they have changed. The caller then wakes the workers. */
+    public synchronized boolean followResends(Map<String, Entry.Mend> requests) {
+        Map<String, Step> before = resends;
+        Map<String, Step> next = Map.copyOf(Maps.transformEntries(
+                Maps.filterKeys(requests, paths::containsKey), (output, request) -> {
+                    Step known = before.get(output);
+                    return known != null && known.request.equals(request) ? known : stepFor(request);
+                }));
+        resends = next;
+        return !next.equals(before);
     }
 
     private Step stepFor(Entry.Mend request) {
@@ -113,14 +152,44 @@ public final class MendFeed {
                 writer.clock().monotonicMs());
     }
 
-    /** Ends a hold that has lasted too long, which also keeps its command from committing. Call it periodically. */
+    /**
+     * Removes the requests whose rows are sent. Ends a hold that has lasted too long, which also keeps its command from committing. Call it
+     * periodically.
+     */
     public void poll(Jitter jitter) {
+        if (!resends.isEmpty()) {
+            resendEnd.start(background, jitter, this::removeSent);
+        }
         Step present = step.get();
         if (present != null
                 && present.request.stage() == Entry.Mend.Stage.HOLD
                 && writer.clock().monotonicMs() - present.sinceMs >= MAX_HOLD_MS) {
             end.start(background, jitter, () -> release(present));
         }
+    }
+
+    private void removeSent() {
+        DeploymentTopic topic = writer.topic();
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                topic.log().topics().lastCommittedOffsets(topic.applicationId());
+        resends.forEach((output, resend) -> {
+            List<MendMark> sent = layout.get().tasks().stream()
+                    .filter(task -> writes(task.subTopology(), resend.path))
+                    .flatMap(task -> MendMark.in(CorrectionFeed.progressOf(task, committed), prefixOf(output)).stream())
+                    .filter(mark -> mark.stepId() == resend.request.stepId() && mark.state() == MendMark.State.SENT)
+                    .toList();
+            if (sent.size() >= resend.tasks) {
+                boolean hasFailed = sent.stream().anyMatch(mark -> mark.failures() > 0);
+                writer.updateIfNeeded(recorded -> recorded.withoutResend(resend.request, hasFailed));
+                if (hasFailed) {
+                    LOG.warn("{}", topic.read().deployment().warningAbout(output));
+                } else {
+                    LOG.info("application {} has sent the rows of its table to output {}", topic.applicationId(), output);
+                }
+                followResends(Maps.filterValues(
+                        Maps.transformValues(resends, Step::request), request -> !request.equals(resend.request)));
+            }
+        });
     }
 
     private void release(Step held) {
@@ -137,12 +206,6 @@ public final class MendFeed {
 
     Blueprint topology() {
         return topology;
-    }
-
-    /** Returns null unless some tasks have work or must hold. */
-    @Nullable
-    Step step() {
-        return step.get();
     }
 
     /** Returns a result that is done when the step reflects all requests that were made before this call. */

@@ -13,12 +13,15 @@ import java.util.Optional;
  * @param failures how many of their rows it could not send
  */
 public record MendMark(long stepId, long tasks, State state, long keys, long estimatedKeys, long failures) {
-    private static final String ID = "mend/id";
-    private static final String TASKS = "mend/tasks";
-    private static final String STATE = "mend/state";
-    private static final String KEYS = "mend/passed";
-    private static final String ESTIMATE = "mend/estimate";
-    private static final String FAILURES = "mend/failures";
+    /** Precedes the names of the answer to the command. */
+    public static final String OF_COMMAND = "mend/";
+
+    private static final String ID = "id";
+    private static final String TASKS = "tasks";
+    private static final String STATE = "state";
+    private static final String KEYS = "passed";
+    private static final String ESTIMATE = "estimate";
+    private static final String FAILURES = "failures";
 
     /** By their stored numbers. */
     private static final List<State> STATES = List.of(State.WAITING, State.SENDING, State.SENT, State.HOLDING);
@@ -33,25 +36,25 @@ public record MendMark(long stepId, long tasks, State state, long keys, long est
         HOLDING
     }
 
-    public static Optional<MendMark> in(OffsetValues saved) {
-        long state = saved.get(STATE);
+    public static Optional<MendMark> in(OffsetValues saved, String prefix) {
+        long state = saved.get(prefix + STATE);
         return state == OffsetValues.NONE
                 ? Optional.empty()
                 : Optional.of(new MendMark(
-                        saved.get(ID),
-                        saved.get(TASKS),
+                        saved.get(prefix + ID),
+                        saved.get(prefix + TASKS),
                         STATES.get((int) state),
-                        saved.get(KEYS),
-                        saved.get(ESTIMATE),
-                        saved.get(FAILURES)));
+                        saved.get(prefix + KEYS),
+                        saved.get(prefix + ESTIMATE),
+                        saved.get(prefix + FAILURES)));
     }
 
-    public void saveIn(OffsetValues saved) {
-        saved.put(ID, stepId);
-        saved.put(TASKS, tasks);
-        saved.put(STATE, STATES.indexOf(state));
-        saved.put(KEYS, keys);
-        saved.put(ESTIMATE, estimatedKeys);
-        saved.put(FAILURES, failures);
+    public void saveIn(OffsetValues saved, String prefix) {
+        saved.put(prefix + ID, stepId);
+        saved.put(prefix + TASKS, tasks);
+        saved.put(prefix + STATE, STATES.indexOf(state));
+        saved.put(prefix + KEYS, keys);
+        saved.put(prefix + ESTIMATE, estimatedKeys);
+        saved.put(prefix + FAILURES, failures);
     }
 }

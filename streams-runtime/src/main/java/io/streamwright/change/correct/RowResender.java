@@ -126,6 +126,7 @@ final class RowResender implements AutoCloseable {
                             firstStep, new Record<@Nullable Object, @Nullable Object>(key, row.value(), timestamp)));
         }
         if (hasWindows
+                && path.obstacleToMending().isEmpty()
                 && nodes.forwardedBy(path.sink())
                         == sent) { // the command deletes no window, but this one is known to have no row
             nodes.delete(path.sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));

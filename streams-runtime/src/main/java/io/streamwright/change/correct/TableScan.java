@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 final class TableScan implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableScan.class);
 
-    private static final String PREFIX = "mend/";
-    private static final String STORE = PREFIX + "store";
+    private static final String STORE = "store";
 
+    private final String prefix;
     private final Entry.Mend request;
     private final TaskAccess task;
     private final Supplier<RowResender> opener;
@@ -40,7 +40,8 @@ final class TableScan implements AutoCloseable {
     /** Null until the first key. */
     private @Nullable RowResender sender;
 
-    TableScan(Entry.Mend request, OutputPath path, Blueprint topology, TaskAccess task) {
+    TableScan(Entry.Mend request, OutputPath path, Blueprint topology, TaskAccess task, String prefix) {
+        this.prefix = prefix;
         this.request = request;
         this.task = task;
         this.opener = () -> new RowResender(request, path, topology, task);
@@ -52,20 +53,20 @@ final class TableScan implements AutoCloseable {
     }
 
     private KeyScan scanOf(int store) {
-        return new KeyScan(new StoreAccess(task.context()).keys(keyStores.get(store)), PREFIX);
+        return new KeyScan(new StoreAccess(task.context()).keys(keyStores.get(store)), prefix);
     }
 
     /** Continues behind the keys of a commit. */
     void restore(MendMark mark, OffsetValues committed) {
         keys = mark.keys();
         failures = mark.failures();
-        index = Math.clamp(committed.get(STORE), 0, keyStores.size() - 1);
+        index = Math.clamp(committed.get(prefix + STORE), 0, keyStores.size() - 1);
         scan = scanOf(index);
         scan.restore(committed, /* repeats= */ true);
     }
 
     void save(OffsetValues saved) {
-        saved.put(STORE, index);
+        saved.put(prefix + STORE, index);
         scan.save(saved);
     }
 
@@ -95,7 +96,7 @@ final class TableScan implements AutoCloseable {
     private void failed(Throwable cause) {
         if (failures++ == 0) {
             LOG.warn(
-                    "task {} cannot send a row of store {} to output {}, so the mend will be given up: {}",
+                    "task {} cannot send a row of store {} to output {}, which therefore needs a mend: {}",
                     task.context().environment().taskId(),
                     keyStores.get(index),
                     request.output(),

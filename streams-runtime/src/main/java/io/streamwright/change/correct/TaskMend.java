@@ -11,8 +11,8 @@ import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders.Hold;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,10 @@ final class TaskMend implements WorkSource, OffsetKeeper {
 
     private final MendFeed feed;
     private final TaskAccess task;
-    private final Set<String> outputs;
+    private final String prefix;
+
+    /** Gives null unless the task has a part in the instance's latest step. */
+    private final Supplier<@Nullable Step> steps;
 
     /** Null unless the task has a part in the present step. */
     private @Nullable Step step;
@@ -52,15 +55,16 @@ final class TaskMend implements WorkSource, OffsetKeeper {
     private boolean isInputsTurn;
     private long turnEndMs = Long.MIN_VALUE;
 
-    TaskMend(MendFeed feed, TaskAccess task, Set<String> outputs) {
+    TaskMend(MendFeed feed, TaskAccess task, String prefix, Supplier<@Nullable Step> steps) {
         this.feed = feed;
         this.task = task;
-        this.outputs = outputs;
+        this.prefix = prefix;
+        this.steps = steps;
     }
 
     @Override
     public void restore(OffsetValues committed) {
-        saved = MendMark.in(committed);
+        saved = MendMark.in(committed, prefix);
         restored = committed;
         if (refresh == null) {
             refresh = hasSaved(State.HOLDING) ? feed.refresh() : Futures.immediateVoidFuture();
@@ -79,7 +83,7 @@ final class TaskMend implements WorkSource, OffsetKeeper {
         if (refresh != null && !refresh.isDone()) {
             return true;
         }
-        Step latest = feed.step();
+        Step latest = steps.get();
         return latest != null
                 && latest.request().stepId() == saved.orElseThrow().stepId();
     }
@@ -87,10 +91,7 @@ final class TaskMend implements WorkSource, OffsetKeeper {
     /** Applies the instance's latest step, and returns it if the task has a part in it. */
     @SuppressWarnings("ReferenceEquality") // a step is replaced whenever it changes
     private @Nullable Step follow() {
-        Step latest = feed.step();
-        if (latest != null && !outputs.contains(latest.request().output())) {
-            latest = null;
-        }
+        Step latest = steps.get();
         if (latest != step) {
             enter(latest);
         }
@@ -103,8 +104,8 @@ final class TaskMend implements WorkSource, OffsetKeeper {
         scan = null;
         state = State.HOLDING;
         if (next != null && next.request().stage() == Entry.Mend.Stage.SEND) {
-            var rows = new TableScan(next.request(), next.path(), feed.topology(), task);
-            Optional<MendMark> progress = MendMark.in(restored)
+            var rows = new TableScan(next.request(), next.path(), feed.topology(), task, prefix);
+            Optional<MendMark> progress = MendMark.in(restored, prefix)
                     .filter(mark -> mark.stepId() == next.request().stepId());
             progress.ifPresent(mark -> rows.restore(mark, restored));
             state = progress.map(MendMark::state).orElse(State.WAITING);
@@ -125,7 +126,7 @@ final class TaskMend implements WorkSource, OffsetKeeper {
         if (!isHolding()) {
             saved = Optional.ofNullable(step).map(this::markFor);
         }
-        saved.ifPresent(mark -> mark.saveIn(metadata));
+        saved.ifPresent(mark -> mark.saveIn(metadata, prefix));
         if (scan != null && hasSaved(State.SENDING)) {
             scan.save(metadata);
         }

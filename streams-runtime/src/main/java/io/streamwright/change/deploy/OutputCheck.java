@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import io.streamwright.StreamsConfig;
 import io.streamwright.change.correct.OutputPath;
+import io.streamwright.change.fill.AgeLimits;
 import io.streamwright.change.fill.FillPlan;
 import io.streamwright.control.Correction;
 import io.streamwright.control.Deployment;
@@ -26,6 +27,7 @@ import io.streamwright.topology.Tables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * Decides what a deployment owes to the outputs of its tables.
  *
  * <p><b>Rule: an output whose rows are computed differently than before is corrected if a fill gives its table all rows, and is otherwise
- * marked as outdated, until it is mended.</b> Corrections that are still owed pass to the output's present table. Used for one check.
+ * marked as outdated, until it is mended.</b> An output that is new, recreated or written again also gets its table's rows, and is not
+ * outdated if its topic was empty. Corrections that are still owed pass to the output's present table. Used for one check.
  */
 final class OutputCheck {
 
@@ -69,6 +72,12 @@ final class OutputCheck {
     private final List<Correction> corrections = new ArrayList<>();
     /** The outputs that this start finds to differ from their tables. */
     private final Set<String> outdated = new TreeSet<>();
+
+    /** The outputs that this start finds to lack rows, and that get them. */
+    private final Set<String> resent = new HashSet<>();
+
+    /** Those among them that had no record, and so need nothing else. */
+    private final Set<String> emptied = new HashSet<>();
 
     OutputCheck(
             Declaration declared,
@@ -98,6 +107,7 @@ final class OutputCheck {
 
     /** Returns the next deployment record, with its outputs and corrections. */
     Deployment run() {
+        paths.forEach(this::checkTopic);
         Entry.Corrections owed = before.corrections();
         owed.all().forEach(this::carryOver);
         Map<String, TableOutput> outputs = new HashMap<>(Maps.transformEntries(
@@ -108,9 +118,11 @@ final class OutputCheck {
                     .map(all -> Optional.ofNullable(all.get(name)))
                     .orElseGet(() -> unrecorded(name, path, now));
             former.ifPresentOrElse(old -> compare(name, path, old, now), () -> checkNew(name, path));
-            checkTopic(name, path);
+            if (before.resends().containsKey(name) && !canResend(name, path)) {
+                outdate(name);
+            }
             outputs.put(
-                    name, now.with(true, former.filter(TableOutput::isOutdated).isPresent()));
+                    name, now.with(true, former.filter(TableOutput::isOutdated).isPresent() && !emptied.contains(name)));
         });
         // Tasks that had begun must wait for a new fill.
         boolean goesOn = corrections.equals(owed.all()) && fill.id() == Fill.NONE.id();
@@ -119,7 +131,7 @@ final class OutputCheck {
             return corrected;
         }
         Deployment result =
-                corrected.withOutputs(outputs).withOutputTopics(topics).withOutdatedOutputs(outdated);
+                corrected.withOutputs(outputs).withOutputTopics(Maps.transformEntries(topics, this::withResend)).withOutdatedOutputs(outdated);
         result.outputsToMend().forEach(name -> report.warning(result.warningAbout(name)));
         return result;
     }
@@ -128,7 +140,40 @@ final class OutputCheck {
         return new OutputTopic(
                 writtenFor.apply(name).equals(name) ? facts.idOf(name) : "",
                 path.hasWindows(declared.topology()),
-                obstacleToMending(name, path, declared.accepted()));
+                obstacleToMending(name, path, declared.accepted()),
+                Optional.empty());
+    }
+
+    /** The rows that the tasks have sent so far may be those of other operators. */
+    private OutputTopic withResend(String name, OutputTopic topic) {
+        if (resent.contains(name)) {
+            Map<String, String> settings = facts.existing().contains(name)
+                    ? facts.topics().effectiveConfig(name).orElse(Map.of())
+                    : Map.of();
+            return topic.withResend(Optional.of(Entry.Mend.first(name, AgeLimits.maxAgeMs(settings))));
+        }
+        OutputTopic owed = topic.withResend(Optional.ofNullable(before.resends().get(name))
+                .filter(_ -> canResend(name, Objects.requireNonNull(paths.get(name)))));
+        return before.state().graph().equals(Optional.of(declared.graph())) ? owed : owed.startingOver();
+    }
+
+    /** A shadow's copy must have only what the shadow has computed. */
+    private boolean canResend(String name, OutputPath path) {
+        return path.takesRows()
+                && writtenFor.apply(name).equals(name)
+                && !declared.accepted().has(AcceptedChanges.Kind.OUTPUT, name);
+    }
+
+    /** Lets the tasks send the rows that an output lacks, if they can. Returns whether it then equals its table. */
+    private boolean resend(String name, OutputPath path) {
+        boolean isEmpty = !(facts.existing().contains(name) && facts.hasRecords(name));
+        if (canResend(name, path) && (isEmpty || obstacleOf(name).isEmpty())) {
+            resent.add(name);
+            if (isEmpty) {
+                emptied.add(name);
+            }
+        }
+        return emptied.contains(name);
     }
 
     static Optional<String> obstacleToMending(String name, OutputPath path, AcceptedChanges accepted) {
@@ -142,7 +187,7 @@ final class OutputCheck {
     /** A topic that was deleted has lost its rows. */
     private void checkTopic(String name, OutputPath path) {
         OutputTopic former = before.outputTopics().get(name);
-        if (former != null && !former.id().isEmpty() && !former.id().equals(facts.idOf(name)) && hasRows(path)) {
+        if (former != null && !former.id().isEmpty() && !former.id().equals(facts.idOf(name)) && hasRows(path) && !resend(name, path)) {
             outdate(name);
         }
     }
@@ -151,6 +196,7 @@ final class OutputCheck {
     private boolean missesUpdates(String name, TableOutput output) {
         return output.isOutdated()
                 || before.corrections().outputs().contains(name)
+                || before.resends().containsKey(name)
                 || isBehindUnfinishedStore(output)
                 || output.stores().stream()
                         .anyMatch(store -> isInUse(next.descriptions().get(store)));
@@ -225,7 +271,7 @@ final class OutputCheck {
             return; // a mirror fills itself
         }
         String topic = writtenFor.apply(name);
-        boolean lacksRows = !isFilled(path) && hasRows(path);
+        boolean lacksRows = !isFilled(path) && hasRows(path) && !resend(name, path);
         if (lacksRows && obstacleOf(name).isPresent()) {
             outdated.add(name);
             report.warning("output " + name
@@ -264,7 +310,9 @@ final class OutputCheck {
                 && (former.isOutdated()
                         || !Sets.difference(fill.targets(), fill.quiet()).containsAll(now.stores())
                         || !before.descriptions().keySet().containsAll(former.stores()))) {
-            outdate(name); // the application has run without it
+            if (isFilled(path) || !hasRows(path) || !resend(name, path)) {
+                outdate(name); // the application has run without it
+            }
         }
         if (isFilled(path) || !unsent.isEmpty()) {
             // A store that is rebuilt under its name retracts its own rows, but only through the present operators.
@@ -547,7 +595,7 @@ final class OutputCheck {
     }
 
     private void outdate(String name) {
-        if (outdated.add(name)) {
+        if (!emptied.contains(name) && outdated.add(name)) {
             warn(name);
         }
     }

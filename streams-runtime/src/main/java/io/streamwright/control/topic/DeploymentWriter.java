@@ -93,6 +93,7 @@ public record DeploymentWriter(DeploymentTopic topic, Clock clock) {
     private static boolean differForTasks(Deployment one, Deployment other) {
         return !one.fill().equals(other.fill())
                 || !one.corrections().equals(other.corrections())
+                || !one.resends().equals(other.resends())
                 || !one.mend().map(Entry.Mend::id).equals(other.mend().map(Entry.Mend::id));
     }
 

@@ -115,6 +115,9 @@ public final class RequestFeed implements ImageFollower.Listener {
 
     private void followOutputs(Deployment recorded) {
         board.outdatedOutputs(recorded.outputsToMend());
+        if (mends.followResends(recorded.resends())) {
+            onChange.run();
+        }
         if (!recorded.mend().equals(mend)) {
             mends.follow(recorded.mend());
             mend = recorded.mend();

@@ -539,11 +539,10 @@ final class CorrectedOutputsTest extends OutputsFixture {
         assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void newFilterWithoutAStore_warnsAndTheRemedyWorks(boolean hadOutput) {
+    @Test
+    void newFilterWithoutAStore_warnsAndTheRemedyWorks() {
         View positive = (orders, others) -> to(orders.filter((order, product) -> product > 0));
-        run(hadOutput ? ORDERS : (orders, others) -> {}, "a=1", "b=0");
+        run(ORDERS, "a=1", "b=0");
         run(positive, "b=");
         assertAsksForMend();
 

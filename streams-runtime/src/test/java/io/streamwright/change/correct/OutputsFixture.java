@@ -10,6 +10,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.change.deploy.DeploymentReport;
 import io.streamwright.control.SimulatedImage;
+import io.streamwright.control.Deployment;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.simulated.RestrictedLog;
@@ -143,10 +144,8 @@ public abstract class OutputsFixture {
     }
 
     protected boolean isCorrected() {
-        return SimulatedImage.of(app.cluster(), "app")
-                .deployment()
-                .corrections()
-                .isEmpty();
+        Deployment recorded = SimulatedImage.of(app.cluster(), "app").deployment();
+        return recorded.corrections().isEmpty() && recorded.resends().isEmpty();
     }
 
     protected void write(String topic, String... rows) {

@@ -327,7 +327,7 @@ final class DeploymentAdviceTest extends VersionsFixture {
     }
 
     @Test
-    void sumOfAStreamGetsASecondOutput_mendSendsItAllRows() {
+    void sumOfAStreamGetsASecondOutput_itGetsAllRows() {
         Consumer<StreamsBuilder> version = builder -> {
             KTable<String, String> sums =
                     events(builder, false).groupByKey().reduce(String::concat, Materialized.as("sums"));
@@ -337,17 +337,9 @@ final class DeploymentAdviceTest extends VersionsFixture {
         harness.write("events", "ann", "3", "bob", "4");
         run(sum(false, "sums"));
 
-        assertThat(warningsOf(version)).contains("run: streamwright mend b").doesNotContain("new name");
         harness.write("events", "ann", "0");
-        var builder = new StreamsBuilder();
-        version.accept(builder);
-        try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
-            app.start();
-            OutputMend.of(harness.settings())
-                    .accepting(OutputMend.OTHER_PRODUCERS)
-                    .mend("b", AppHarness.LONG);
-        }
 
+        assertThat(warningsOf(version)).isEqualTo("[]");
         assertThat(List.of(table("a"), table("b"))).containsOnly("{ann=30, bob=4}");
     }
 

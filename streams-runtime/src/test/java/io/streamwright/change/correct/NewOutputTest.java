@@ -1,0 +1,109 @@
+package io.streamwright.change.correct;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.testing.TestRecord;
+import org.junit.jupiter.api.Test;
+
+/** An output that lacks the rows of its table gets them without a command. */
+final class NewOutputTest extends OutputsFixture {
+    private static final View NO_OUTPUT = (_, _) -> {};
+
+    @Test
+    void tableGetsTwoOutputs_eachGetsEveryRowOnce() {
+        app.createTopic("large", 1);
+        View both = (orders, _) -> {
+            to(orders);
+            orders.filter((_, product) -> product > 1).toStream().to("large");
+        };
+        run(NO_OUTPUT, "a=1", "b=2", "c=3", "c=");
+
+        run(both);
+        run(both);
+
+        assertExactly("{a=1, b=2}");
+        assertThat(app.read("out")).hasSize(2);
+        assertThat(app.read("large")).extracting(TestRecord::key).containsExactly("b");
+    }
+
+    @Test
+    void newOutputChangesTheKeys_getsTheRows() {
+        run(NO_OUTPUT, "a=1", "b=2");
+
+        run((orders, _) -> orders.toStream((order, _) -> "order-" + order).to("out"));
+
+        assertExactly("{order-a=1, order-b=2}");
+    }
+
+    @Test
+    void outputIsRecreated_getsTheRowsAgain() {
+        run(ORDERS, "a=1", "b=2");
+        app.cluster().topics().delete("out");
+        app.createTopic("out", 1);
+
+        run(ORDERS, "b=3");
+
+        assertExactly("{a=1, b=3}");
+    }
+
+    @Test
+    void outdatedOutputIsEmptied_needsNoMend() {
+        run(ORDERS, "a=1", "b=2");
+        run(MAPPED);
+        assertAsksForMend();
+        warnings.clear();
+        app.cluster().topics().delete("out");
+        app.createTopic("out", 1);
+
+        run(MAPPED);
+
+        assertExactly("{a=1, b=2}");
+    }
+
+    @Test
+    void crashAndRestoreBeforeTheRowsAreSent_outputStillGetsThem() {
+        run(NO_OUTPUT, "a=1", "b=2");
+        Savepoint backup = save();
+        interrupt(ORDERS, () -> !isCorrected());
+        app.runFor(60_000);
+        restore(backup);
+
+        run(ORDERS);
+
+        assertExactly("{a=1, b=2}");
+    }
+
+    @Test
+    void applicationHasRunWithoutTheOutput_itGetsTheRowsAndNeedsAMendForTheDeletions() {
+        run(ORDERS, "a=1", "b=2");
+        run(NO_OUTPUT, "a=", "b=3");
+
+        run(ORDERS);
+
+        assertThat(table()).hasToString("{a=1, b=3}");
+        assertAsksForMend();
+    }
+
+    @Test
+    void functionFailsForAnOldRow_applicationRunsOnAndTheNextStartAsksForAMend() {
+        View inverse = (orders, _) -> to(orders.mapValues(product -> 10 / product));
+        run(NO_OUTPUT, "a=0", "b=2");
+
+        run(inverse);
+        run(inverse, "c=5");
+
+        assertThat(table()).hasToString("{b=5, c=2}");
+        assertAsksForMend();
+    }
+
+    @Test
+    void outputIsListedAsShared_getsNoRows() {
+        run(NO_OUTPUT, "a=1");
+        app.changeSetting("deployment.accepted.changes", "output:out");
+
+        run(ORDERS);
+
+        assertThat(app.read("out")).isEmpty();
+    }
+}
