@@ -125,7 +125,7 @@ final class SinkLowering {
         Sink sink = requireNonNull(sinks.get(topic.id()));
         List<String> parents = plan.parentNames(topic);
         if (sink.refill.isPresent()) {
-            String refill = sink.name() + "-sink-refill";
+            String refill = SinkDefinition.refillNodeOf(sink.name());
             graph.addProcessor(refill, sink.refill.get(), parents);
             parents = List.of(refill);
         }

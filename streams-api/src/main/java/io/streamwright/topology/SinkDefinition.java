@@ -27,6 +27,11 @@ public record SinkDefinition<K extends @Nullable Object, V extends @Nullable Obj
         return TopicRef.internal(name + TOPIC_SUFFIX);
     }
 
+    /** Returns the name of the node through which a table's rows reach its mirror. */
+    public static String refillNodeOf(String sink) {
+        return sink + "-sink-refill";
+    }
+
     /** Returns the name of the sink that reads an application's topic; empty for other topics. */
     public static Optional<String> readerOf(String applicationId, String topic) {
         int start = applicationId.length() + 1;

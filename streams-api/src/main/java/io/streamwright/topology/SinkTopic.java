@@ -23,6 +23,8 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 public record SinkTopic(String name, List<SinkDefinition<?, ?>> sinks, Set<String> refilled, List<String> after) {
     public static final String HEADER = "streamwright.sink";
 
+    private static final String SHARED_WRITER = "-shared-writer";
+
     public SinkTopic {
         sinks = List.copyOf(sinks);
         refilled = Set.copyOf(refilled);
@@ -41,7 +43,11 @@ public record SinkTopic(String name, List<SinkDefinition<?, ?>> sinks, Set<Strin
 
     /** Returns the name of the node that writes a sink's records to a shared topic. */
     public static String sharedWriterOf(String sink) {
-        return sink + "-shared-writer";
+        return sink + SHARED_WRITER;
+    }
+
+    public static boolean isSharedWriter(String node) {
+        return node.endsWith(SHARED_WRITER);
     }
 
     public static Header header(String sink, int taskPartition) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Ascii;
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KGroupedStream;
@@ -22,7 +24,9 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +71,28 @@ final class NewMirrorTest {
         shop.run(this::mirrorConcatenation);
 
         assertThat(rows("t")).containsExactly("a=13", "b=2", "c=4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebuildChangesTheKeys_formerRowsAreDeleted(boolean sharesItsTopic) throws Exception {
+        BiFunction<String, UnaryOperator<String>, Consumer<StreamsBuilder>> version = (store, group) -> builder -> {
+            KTable<String, String> counts = builder.<String, String>table("in", Materialized.as("rows"))
+                    .groupBy((_, product) -> KeyValue.pair(group.apply(product), product))
+                    .count(Materialized.as(store))
+                    .mapValues(String::valueOf);
+            counts.writeTo("t", mirror("t"));
+            if (sharesItsTopic) {
+                counts.writeTo("u", mirror("u"));
+            }
+        };
+        shop.write(0, "a=Tea", "b=Tea", "c=milk");
+        shop.run(version.apply("counts", product -> product));
+
+        shop.run(version.apply("counts-2", Ascii::toLowerCase));
+
+        assertThat(rows("t")).containsExactly("milk=1", "tea=2");
+        assertThat(rows(sharesItsTopic ? "u" : "t")).isEqualTo(rows("t"));
     }
 
     @Test

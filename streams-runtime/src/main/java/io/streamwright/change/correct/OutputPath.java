@@ -14,6 +14,7 @@ import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * @param obstacle why it gets no corrections
  * @param obstacleToMending why it cannot be mended either
  * @param takesRows whether the tasks can send it the table's rows, which is all that an empty topic needs
+ * @param mirror the node that takes the rows for a database, if that mirrors the table and nothing else keeps corrections from it
  */
 public record OutputPath(
         List<TableOperator> streams,
@@ -51,7 +53,8 @@ public record OutputPath(
         boolean mayOmitKeys,
         Optional<Obstacle> obstacle,
         Optional<Obstacle> obstacleToMending,
-        boolean takesRows) {
+        boolean takesRows,
+        Optional<String> mirror) {
     /** The stream operators that keep the key and no state, so that they turn a table into a table. */
     private static final Set<String> ROW_METHODS = Set.of("mapValues", "filter", "filterNot", "peek");
 
@@ -100,11 +103,25 @@ public record OutputPath(
                             obstacleBefore(!steps(stream, sink, ROW_METHODS, topology).isEmpty(), stream, tables, topology)),
                     ofTopic.filter(obstacle -> obstacle != Obstacle.READ).isEmpty()
                             && obstacleBefore(!steps(stream, sink, STATELESS_METHODS, topology).isEmpty(), stream, tables, topology)
-                                    .isEmpty());
+                                    .isEmpty(),
+                    mirrorOf(name, stream, topology).filter(_ -> obstacleBefore(true, stream, tables, topology).isEmpty()));
         });
     }
 
-    /** The sinks behind a further table are that table's. */
+    private static Optional<String> mirrorOf(String output, TableOperator stream, Blueprint topology) {
+        if (!output.endsWith(SinkDefinition.TOPIC_SUFFIX)) {
+            return Optional.empty();
+        }
+        String sink = output.substring(0, output.length() - SinkDefinition.TOPIC_SUFFIX.length());
+        return topology.subTopologies().stream()
+                .flatMap(part -> part.nodes().stream())
+                .filter(node -> node.parents().equals(List.of(stream.node())))
+                .map(TopologyNode::name)
+                .filter(SinkDefinition.refillNodeOf(sink)::equals)
+                .findAny();
+    }
+
+    /** The sinks behind a further table are that table's. A database's own topic also stands for one that it shares. */
     private static List<SinkNode> sinksOf(TableOperator stream, Blueprint topology, Flow flow) {
         Set<String> reached = new HashSet<>(flow.from(stream.node()));
         for (TableOperator table : topology.tables().all()) {
@@ -113,7 +130,7 @@ public record OutputPath(
             }
         }
         return topology.sinks().stream()
-                .filter(sink -> reached.contains(sink.name()))
+                .filter(sink -> reached.contains(sink.name()) && !(sink.topic().filter(TopicRef::internal).isPresent() && SinkTopic.isSharedWriter(sink.name())))
                 .filter(sink -> sink.topic()
                         .map(topic -> !topic.internal() || topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX))
                         .orElse(true))

@@ -188,7 +188,7 @@ final class RowSender implements AutoCloseable {
         } else if (part.correction().kind() != Correction.Kind.REPLACED
                 || !stores.stream().allMatch(store -> rowIn(store, key).exists())) {
             nodes.deliver(
-                    path.sink(),
+                    path.mirror().orElse(path.sink()),
                     new Record<@Nullable Object, @Nullable Object>(
                             key, row.value(), Math.max(timestamp, row.timestamp())));
         }
@@ -220,7 +220,12 @@ final class RowSender implements AutoCloseable {
 
     private void delete(Object key, Verdict verdict, long timestamp) {
         switch (verdict) {
-            case OWN -> nodes.delete(path.sink(), new Record<@Nullable Object, @Nullable Object>(key, null, timestamp));
+            case OWN -> {
+                var tombstone = new Record<@Nullable Object, @Nullable Object>(key, null, timestamp);
+                path.mirror()
+                        .ifPresentOrElse(
+                                mirror -> nodes.deliver(mirror, tombstone), () -> nodes.delete(path.sink(), tombstone));
+            }
             case DOUBTFUL ->
                 leaveOut("some former rows of " + stores
                         + " are unknown or cannot be processed, so their keys may be another producer's");

@@ -219,7 +219,10 @@ final class OutputCheck {
             boolean follows = owed.kind() == Correction.Kind.NOTED
                     && Sets.union(path.stores(), path.buffers()).contains(owed.store())
                     && (owed.outputs().isEmpty() || (path.obstacle().isEmpty() && !isGivenUp(name, path)));
-            if ((follows || owed.outputs().contains(name)) && canTakeKeys(name, path, owed.store(), owed.layout())) {
+            boolean isOwed = follows || owed.outputs().contains(name);
+            if (isOwed && owed.kind() == Correction.Kind.NOTED && path.isOfDatabase()) {
+                outdate(name); // a restore also drops the records that the database has not got yet
+            } else if (isOwed && canTakeKeys(name, path, owed.store(), owed.layout())) {
                 outputsByPlace.put(placeOf(name, path, owed.store()).orElseThrow(), name);
             }
         });
@@ -390,7 +393,7 @@ final class OutputCheck {
     }
 
     private void replace(String name, OutputPath path, TableOutput former, Set<String> replaced, Set<String> unsent) {
-        if (former.obstacle().isPresent()) {
+        if (former.obstacle().isPresent() && !wasMirror(path, former)) {
             if (!former.stores().equals(path.stores()) || !replaced.isEmpty() || !unsent.isEmpty()) {
                 outdate(name);
             }
@@ -414,6 +417,14 @@ final class OutputCheck {
                 add(Correction.Kind.UNSENT, store, quiet, name, Map.of());
             }
         });
+    }
+
+    /** The record names only the first obstacle, so the former way must be like the present one. */
+    private boolean wasMirror(OutputPath path, TableOutput former) {
+        return path.mirror().isPresent()
+                && former.steps().equals(descriptions.of(path).steps())
+                && !former.stores().isEmpty()
+                && before.descriptions().keySet().containsAll(former.stores());
     }
 
     /** Returns the offsets below which an output has had the deletions of a store. */
@@ -452,7 +463,7 @@ final class OutputCheck {
         boolean isKept =
                 isOwn && path.stores().stream().map(before.descriptions()::get).allMatch(OutputCheck::isInUse);
         boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
-                && path.obstacle().isEmpty()
+                && (path.obstacle().isEmpty() || path.mirror().isPresent())
                 && canTellOwnRows(name, path, store)
                 && placeOf(name, path, store).isPresent()
                 && (isOwn ? Set.of(store) : path.stores())
