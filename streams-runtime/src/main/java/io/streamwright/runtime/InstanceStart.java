@@ -343,6 +343,7 @@ final class InstanceStart {
                                 ? ApplicationRole.shadowOf(config.getString(StreamsConfig.SHADOW_OF_CONFIG))
                                 : ApplicationRole.PRODUCTION);
         requests.start(verified.deployment().image(), untracedLoops(verified));
+        verified.mends().followResends(verified.deployment().resends()); // that image is from before this start's record
         return new Followers(requests, original);
     }
 

@@ -86,6 +86,7 @@ public final class DeploymentCheck {
     private Set<String> missingChangelogs = Set.of();
 
     private Entry.Corrections plannedCorrections = Entry.Corrections.NONE;
+    private Map<String, Entry.Mend> resends = Map.of();
     private Set<String> impaired = Set.of();
     private boolean needsRecording;
     private boolean needsAgeLimits;
@@ -143,6 +144,7 @@ public final class DeploymentCheck {
         fills.recorded(decision.after().state());
         plannedCorrections = decision.after().corrections();
         corrections.follow(needsRecording ? Entry.Corrections.NONE : plannedCorrections);
+        resends = decision.before().resends();
         editedStores = decision.after().state().editedStores();
         formerTopics = topicsOnlyOf(decision.before());
         ignoresPartitioner = OutputPartitioner.isCustom(config) && declared.mustKeepHash(decision.before());
@@ -252,6 +254,7 @@ public final class DeploymentCheck {
             follow(decision.after().fill());
             fills.recorded(decision.after().state());
             corrections.follow(decision.after().corrections());
+            resends = decision.after().resends();
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
@@ -301,6 +304,11 @@ public final class DeploymentCheck {
     /** Returns what the tasks must correct. That is final once {@link #record} has returned. */
     public CorrectionFeed corrections() {
         return corrections;
+    }
+
+    /** Returns the recorded requests for the rows that outputs lack. That is final once {@link #record} has returned. */
+    public synchronized Map<String, Entry.Mend> resends() {
+        return resends;
     }
 
     /** Creates what gives the steps of a mend to the tasks. */
