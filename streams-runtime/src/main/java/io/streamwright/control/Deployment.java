@@ -25,6 +25,7 @@ import org.apache.kafka.common.Uuid;
  * @param outputs those of tables; empty if they are not on record
  * @param outputTopics the topics of the outputs that the last start had
  * @param topicIds the ids that the application has given its topics, on a service without topic ids
+ * @param consumed the ids of some inputs for which the application has committed offsets, by their names
  */
 public record Deployment(
         RecordedState state,
@@ -34,13 +35,15 @@ public record Deployment(
         Entry.Corrections corrections,
         Optional<Entry.Mend> mend,
         Optional<RepairMark> mark,
-        Map<String, Uuid> topicIds) {
+        Map<String, Uuid> topicIds,
+        Map<String, String> consumed) {
     public static final Deployment EMPTY = of(List.of());
 
     public Deployment {
         outputs = outputs.map(ImmutableSortedMap::copyOf);
         outputTopics = ImmutableSortedMap.copyOf(outputTopics);
         topicIds = ImmutableSortedMap.copyOf(topicIds);
+        consumed = ImmutableSortedMap.copyOf(consumed);
     }
 
     /** Puts a record together from its entries, which have distinct keys. */
@@ -61,7 +64,8 @@ public record Deployment(
                 one(entries, Entry.Corrections.class).orElse(Entry.Corrections.NONE),
                 one(entries, Entry.Mend.class),
                 one(entries, Entry.Mark.class).map(Entry.Mark::mark),
-                all(entries, Entry.TopicId.class).collect(Collectors.toMap(Entry.TopicId::topic, Entry.TopicId::id)));
+                all(entries, Entry.TopicId.class).collect(Collectors.toMap(Entry.TopicId::topic, Entry.TopicId::id)),
+ all(entries, Entry.Consumed.class).collect(Collectors.toMap(Entry.Consumed::topic, Entry.Consumed::id)));
     }
 
     private static <E extends Entry> Stream<E> all(Collection<Entry> entries, Class<E> kind) {
@@ -106,27 +110,27 @@ public record Deployment(
     }
 
     public Deployment withState(RecordedState next) {
-        return new Deployment(next, topics, outputs, outputTopics, corrections, mend, mark, topicIds);
+        return new Deployment(next, topics, outputs, outputTopics, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withTopics(RecordedTopics next) {
-        return new Deployment(state, Optional.of(next), outputs, outputTopics, corrections, mend, mark, topicIds);
+        return new Deployment(state, Optional.of(next), outputs, outputTopics, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withOutputs(Map<String, TableOutput> next) {
-        return new Deployment(state, topics, Optional.of(next), outputTopics, corrections, mend, mark, topicIds);
+        return new Deployment(state, topics, Optional.of(next), outputTopics, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withOutputTopics(Map<String, OutputTopic> next) {
-        return new Deployment(state, topics, outputs, next, corrections, mend, mark, topicIds);
+        return new Deployment(state, topics, outputs, next, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withCorrections(Entry.Corrections next) {
-        return new Deployment(state, topics, outputs, outputTopics, next, mend, mark, topicIds);
+        return new Deployment(state, topics, outputs, outputTopics, next, mend, mark, topicIds, consumed);
     }
 
     public Deployment withMend(Entry.Mend next) {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.of(next), mark, topicIds);
+        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.of(next), mark, topicIds, consumed);
     }
 
     public Deployment withFill(RecordedFill fill) {
@@ -200,16 +204,20 @@ public record Deployment(
     }
 
     public Deployment withoutMend() {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.empty(), mark, topicIds);
+        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.empty(), mark, topicIds, consumed);
     }
 
     public Deployment marked(RepairMark next, RecordedTopics all) {
         return new Deployment(
-                state, Optional.of(all), outputs, outputTopics, corrections, mend, Optional.of(next), topicIds);
+                state, Optional.of(all), outputs, outputTopics, corrections, mend, Optional.of(next), topicIds, consumed);
     }
 
     public Deployment unmarked() {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, Optional.empty(), topicIds);
+        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, Optional.empty(), topicIds, consumed);
+    }
+
+    public Deployment withConsumed(Map<String, String> next) {
+        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, mark, topicIds, next);
     }
 
     /** Returns a copy in which each of some topics has an id if it exists, and none otherwise. */
@@ -222,7 +230,7 @@ public record Deployment(
                 ids.remove(topic);
             }
         }
-        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, mark, ids);
+        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, mark, ids, consumed);
     }
 
     /** Returns the entries that turn this record into another. */
@@ -266,6 +274,7 @@ public record Deployment(
         mend.ifPresent(all::add);
         mark.map(Entry.Mark::new).ifPresent(all::add);
         topicIds.forEach((topic, id) -> all.add(new Entry.TopicId(topic, id)));
+        consumed.forEach((topic, id) -> all.add(new Entry.Consumed(topic, id)));
         return Maps.uniqueIndex(all, Entry::key);
     }
 }

@@ -238,6 +238,15 @@ public sealed interface Entry {
         }
     }
 
+    /** Says that the application has committed offsets for the topic with this id, which its group can lose. */
+    record Consumed(String topic, String id) implements Entry {
+
+        @Override
+        public String key() {
+            return Keys.CONSUMED_PREFIX + topic;
+        }
+    }
+
     /** Asks for a drain. {@link io.streamwright.task.input.InputLimits} explains the ends.  */
     record Drain(long id, Map<TopicPartition, Long> endOffsets, Set<String> intermediate, Optional<Cut> cut)
             implements Entry {

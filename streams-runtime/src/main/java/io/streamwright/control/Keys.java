@@ -12,6 +12,7 @@ public final class Keys {
     static final String STATE_PREFIX = "/record/state/";
     static final String GRAPH_PREFIX = "/record/graph/";
     static final String ID_PREFIX = "/record/id/";
+    static final String CONSUMED_PREFIX = "/record/consumed/";
     static final String FILL = "/record/fill";
     static final String GAPS = "/record/gaps";
     static final String EDITS = "/record/edits";

@@ -219,6 +219,7 @@ final class Reset {
                                         EditMarks.of(Map.of(), state.edits().isIncomplete()))
                                 : state)
                 .withIdsFor(topics, Set.of())
+                .withConsumed(Map.of())
                 .withCorrections(Entry.Corrections.NONE)
                 .withOutdatedOutputs(before.outputNames())
                 .unmarked();

@@ -8,13 +8,14 @@ import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
+import io.streamwright.runtime.offsets.ConsumedInputs;
 import io.streamwright.runtime.request.RequestFeed;
 import io.streamwright.runtime.standby.Standbys;
 import java.util.Optional;
 
 /** What an {@link InstanceStart} has built, stage by stage. A step takes the stages that must precede it as its arguments. */
 record InstanceParts(
-        Verified verified, Joined joined, Engine engine, Standbys standbys, WorkerPool workers, Followers followers) {
+        Verified verified, Joined joined, Engine engine, Standbys standbys, WorkerPool workers, Followers followers, ConsumedInputs consumed) {
 
     /** Lets the tasks learn of new replays. */
     void pollReplays() {

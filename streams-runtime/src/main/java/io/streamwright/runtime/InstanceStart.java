@@ -25,6 +25,8 @@ import io.streamwright.runtime.disk.ReplacedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
+import io.streamwright.control.topic.DeploymentWriter;
+import io.streamwright.runtime.offsets.ConsumedInputs;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.request.RequestFeed;
@@ -121,6 +123,7 @@ final class InstanceStart {
         Supplier<RunHistory> history =
                 steps.begin("look up the history", log.blockingCalls(), () -> lookUpHistory(verified.deployment()));
         checkOffsets(verified, joined);
+        ConsumedInputs consumed = recordConsumedInputs(verified);
         Engine engine = openEngine(verified, joined, history);
         topics.purgeWindowChangelogs(engine.purge()); // after joining, because Kafka Streams would not purge them
         Standbys standbys = createStandbys(layout, joined, engine);
@@ -128,7 +131,7 @@ final class InstanceStart {
         Followers followers = followOrders(verified, engine, workers);
         member.startFailover(joined.membership(), engine.writers().committers(), untracedLoops(verified));
 
-        var parts = new InstanceParts(verified, joined, engine, standbys, workers, followers);
+        var parts = new InstanceParts(verified, joined, engine, standbys, workers, followers, consumed);
         startPeriodicJobs(parts, diskSpace);
         logStart(layout.current());
         return new RunningApp(parts, threads.global(), () -> {
@@ -240,7 +243,21 @@ final class InstanceStart {
                 "check the committed offsets",
                 () -> check.verify(
                         joined.member().tasks().values(),
-                        verified.layout().current().internalTopics()));
+                        verified.layout().current().internalTopics(),
+                        verified.deployment().image().deployment().consumed()));
+    }
+
+    /** Call it before the workers are created, so that it closes after their last commits. */
+    private ConsumedInputs recordConsumedInputs(Verified verified) {
+        var consumed = new ConsumedInputs(
+                verified.definitions().offsetHistory(),
+                topic -> ConsumedInputs.leavesNoTrace(topic, services.topology(), verified.layout().current()),
+                verified.deployment().image().deployment().consumed(),
+                new DeploymentWriter(new DeploymentTopic(log.forBookkeeping(), settings.applicationId()), services.clock()),
+                config.topicSettings(),
+                threads.background());
+        cleanup.add(consumed::close);
+        return consumed;
     }
 
     private Engine openEngine(Verified verified, Joined joined, Supplier<RunHistory> history) {

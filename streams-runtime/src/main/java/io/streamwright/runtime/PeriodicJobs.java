@@ -62,6 +62,7 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
 
     private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd) {
         parts.verified().deployment().readings().poll();
+        parts.consumed().poll();
         fillEnd.poll(threads.background());
         parts.verified()
                 .deployment()

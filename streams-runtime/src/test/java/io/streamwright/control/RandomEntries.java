@@ -39,7 +39,7 @@ public final class RandomEntries {
             case 2 -> new Entry.Topics(topics());
             case 3 -> new Entry.Mark(new RepairMark(oneOf(List.of(RepairMark.Command.values())), number()));
             case 4 -> new Entry.Inherited(maybe(this::topicId), flag());
-            case 5 -> new Entry.TopicId(name(), new Uuid(number(), number()));
+            case 5 -> flag() ? new Entry.TopicId(name(), new Uuid(number(), number())) : new Entry.Consumed(name(), topicId());
             case 6 -> new Entry.Gaps(new StateGaps(names(), names()));
             case 7 -> new Entry.Pause(oneOf(List.of(Requests.Stage.values())), number());
             case 8 -> new Entry.Drain(random.nextLong(), offsets(), names(), maybe(this::cut));

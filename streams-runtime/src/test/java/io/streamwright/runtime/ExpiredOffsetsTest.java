@@ -70,6 +70,7 @@ final class ExpiredOffsetsTest extends RestoreFixture {
         process(copy);
         expire(id);
         assertRefused(copy, "old", input + "-0=4");
+        assertRefused(copy, "empty", "says that it has committed some");
 
         harness.log().topics().delete(input);
         connect(LogKind.KAFKA);
@@ -79,6 +80,33 @@ final class ExpiredOffsetsTest extends RestoreFixture {
         assertThat(harness.read(output)).hasSize(4);
         app(copy, "old").cleanUp();
         assertThat(directory.resolve("old").resolve(id)).doesNotExist();
+    }
+
+    @Test
+    void statelessApplicationIsResetAfterExpiry_readsItsInputAgain() throws Exception {
+        Topology copy = copy(UnaryOperator.identity());
+        process(copy);
+        expire(id);
+
+        ApplicationReset.of(settings("old"))
+                .reading(Set.of(input), StartingPoint.earliest())
+                .run();
+        process(copy);
+
+        assertThat(harness.read(output)).hasSize(6);
+    }
+
+    @Test
+    void statelessApplicationHasNeverCommitted_startsOnAnotherDisk() throws Exception {
+        Topology copy = copy(UnaryOperator.identity());
+        try (StreamsApp paused = app(copy, "empty")) {
+            paused.pause();
+            paused.start();
+        }
+
+        process(copy);
+
+        assertThat(harness.read(output)).hasSize(3);
     }
 
     @Test

@@ -2,7 +2,10 @@ package io.streamwright.runtime.offsets;
 
 import static io.streamwright.log.client.PartitionLookups.all;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
+import io.streamwright.control.topic.DeploymentTopic;
 import com.google.common.collect.Sets;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
@@ -13,6 +16,7 @@ import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +37,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * Refuses to start an application whose committed offsets have expired. It covers all tasks before any of them opens,
  * because a stateless task would otherwise repeat its input into the repartition topic of a stateful one.
  *
- * <p>The evidence is the local {@link OffsetHistory}, or a committed record in an internal topic: the transaction that
+ * <p>The evidence is the local {@link OffsetHistory}, the record of the {@link ConsumedInputs}, or a committed record in an internal topic: the transaction that
  * wrote it also committed offsets. A changelog partition that does not respond is left to its task, which cannot open
  * without it anyway.
  */
@@ -43,9 +47,10 @@ public record ExpiredOffsetsCheck(EngineLog log, String groupId, OffsetHistory h
     /**
      * Checks that no input partition of the tasks has lost its committed offset. The internal topics must exist.
      *
+     * @param consumed the recorded ids of inputs, as read before this call
      * @throws io.streamwright.errors.StreamsException if offsets have expired or were deleted
      */
-    public void verify(Collection<TaskInfo> tasks, Collection<TopicSpec> internalTopics) {
+    public void verify(Collection<TaskInfo> tasks, Collection<TopicSpec> internalTopics, Map<String, String> consumed) {
         if (!log.topics().expiresOffsets() || tasks.isEmpty()) {
             return;
         }
@@ -72,9 +77,30 @@ public record ExpiredOffsetsCheck(EngineLog log, String groupId, OffsetHistory h
                     .filter(task -> !Collections.disjoint(task.internal(), silent))
                     .forEach(task -> history.defer(task.inputs(), () -> requireUnwritten(task)));
         }
-        history.lookUpIds(inputs);
+        Map<String, String> ids = history.lookUpIds(inputs);
+        Set<String> lost = new HashSet<>(Maps.filterEntries(
+                        consumed,
+                        topic -> ids.containsKey(topic.getKey())
+                                && history.isSameTopic(topic.getKey(), topic.getValue(), requireNonNull(ids.get(topic.getKey()))))
+                .keySet());
+        committed.keySet().forEach(input -> lost.remove(input.topic()));
+        requireEmpty(Sets.filter(inputs, input -> lost.contains(input.topic())));
         history.note(() -> Maps.filterKeys(committed, inputs::contains), true);
         history.saveIfDue();
+    }
+
+    private void requireEmpty(Set<TopicPartition> consumed) {
+        if (consumed.isEmpty()) {
+            return;
+        }
+        List<String> atRisk = Maps.filterValues(log.topics().endOffsets(consumed), end -> end > 0).keySet().stream()
+                .map(TopicPartition::toString)
+                .sorted()
+                .toList();
+        if (!atRisk.isEmpty()) {
+            throw new ExpiredOffsetsException(
+                    groupId, atRisk, "topic " + DeploymentTopic.nameFor(groupId) + " says that it has committed some");
+        }
     }
 
     /**

@@ -7,7 +7,7 @@ import java.util.Collection;
  * The application has processed input for which its group no longer has committed offsets.
  *
  * <p>A start refuses an input without an offset if there is evidence that it was read before. The evidence is the file
- * {@code committed-offsets} in the state directory, committed changelog records of its task, or a written internal
+ * {@code committed-offsets} in the state directory, the deployment record, committed changelog records of its task, or a written internal
  * topic while the application has no offsets at all.
  */
 final class ExpiredOffsetsException extends StreamsException {

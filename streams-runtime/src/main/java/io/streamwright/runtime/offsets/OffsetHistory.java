@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +54,7 @@ public final class OffsetHistory {
     private final Clock clock;
     private final Map<TopicPartition, Seen> seen = new HashMap<>();
     private final Map<String, String> topicIds = new HashMap<>();
+    private final Set<String> noted = new HashSet<>();
     private final BoundedLookup<String, String> newTopicIds;
     private final BoundedLookup<TopicPartition, Boolean> inputChecks;
 
@@ -136,6 +138,7 @@ public final class OffsetHistory {
                 Seen next = new Seen(
                         topicIds.computeIfAbsent(offset.getKey().topic(), newTopicIds::get), offset.getValue());
                 Seen before = seen.put(offset.getKey(), next);
+                noted.add(offset.getKey().topic());
                 unsaved |= !next.equals(before);
                 isDue |= before == null || !before.topicId().equals(next.topicId());
             }
@@ -145,6 +148,11 @@ public final class OffsetHistory {
         } catch (KafkaException e) {
             failed(e);
         }
+    }
+
+    /** Returns the ids of the topics for which this instance has noted committed offsets since it started, by their names. */
+    synchronized Map<String, String> notedTopics() {
+        return Map.copyOf(Maps.filterKeys(topicIds, noted::contains));
     }
 
     /** Rewrites the file if that is due. Call it once after noting the offsets of many tasks. */
@@ -237,7 +245,7 @@ public final class OffsetHistory {
      * Without ids, an input counts as the same. An internal topic does not, since each reset recreates it without offsets.
      * Offsets expire together, so the inputs still reveal that.
      */
-    private boolean isSameTopic(String topic, String formerId, String id) {
+    boolean isSameTopic(String topic, String formerId, String id) {
         boolean isKnown = !List.of(formerId, id).contains(Uuid.ZERO_UUID.toString());
         return isKnown
                 ? formerId.equals(id)
