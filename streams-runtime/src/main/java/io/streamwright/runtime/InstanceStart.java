@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.correct.MendFeed;
+import io.streamwright.change.deploy.AcceptedChanges;
 import io.streamwright.change.deploy.DeploymentCheck;
 import io.streamwright.change.input.InputWatch;
 import io.streamwright.change.input.LiveReaders;
@@ -160,8 +161,7 @@ final class InstanceStart {
                 log.forBookkeeping(),
                 services.clock(),
                 threads.background(),
-                loss -> shadow.ifPresent(
-                        start -> start.recordLoss(loss, services.clock().nowMs())));
+                new LostInput(services, AcceptedChanges.of(config), shadow));
         cleanup.add(inputs::close); // runs after the instance has left its group, so it delays no takeover
         MendFeed mends =
                 deployment.createMendFeed(layout::current, services.board().orders(), threads.background());

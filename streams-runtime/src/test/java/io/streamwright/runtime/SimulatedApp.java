@@ -142,6 +142,16 @@ public final class SimulatedApp implements AutoCloseable {
         side.program = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
     }
 
+    /** Adds entries to {@code deployment.accepted.changes}, for tools and the next deployment. */
+    public void accept(List<String> changes) {
+        String name = StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG;
+        changeSetting(
+                name,
+                Stream.concat(side.program.config().getList(name).stream(), changes.stream())
+                        .distinct()
+                        .toList());
+    }
+
     /** Takes a setting from tools and the next deployment. */
     public void removeSetting(String name) {
         Map<String, Object> settings = new HashMap<>(side.program.config().originals());

@@ -15,10 +15,11 @@ public record AcceptedChanges(Set<String> entries) {
         PENDING,
         OUTDATED,
         OUTPUT,
-        MISPLACED;
+        MISPLACED,
+        PARTIAL_INPUT;
 
         public String entryFor(String name) {
-            return Ascii.toLowerCase(name()) + ":" + name;
+            return Ascii.toLowerCase(name()).replace('_', '-') + ":" + name;
         }
     }
 

@@ -26,7 +26,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,7 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of records that an input has lost before this instance read them. It never stops or delays a task.
+ * Finds the records that an input has lost before this instance read them. It delays no task. A proven loss stops the instance, and a likely one
+ * gets a warning.
  *
  * <p><b>Rule: compaction can have cost a task something only where the task has met an {@link OffsetGap}.</b> So tasks report their gaps,
  * and {@link RetainedInput} judges them in the background. The cleaner works from the start, so a reader's first gap stands for its later ones.
@@ -55,8 +55,9 @@ import org.slf4j.LoggerFactory;
  *       go unnoticed.
  *   <li>The search asks the partition's leader. With {@code client.rack}, tasks may read a follower, and each replica is compacted at its own time. A
  *       record that only the follower has removed goes unnoticed, and one that only the leader has removed can cause a needless warning.
- *   <li>A table's keys are compared with the input. If it has no changelog, or over a million records in it, the warning comes once the task is
- *       behind by {@code delete.retention.ms} or a day.
+ *   <li>A table's keys are compared with the input. If it has no changelog, or over a million records in it, there is no proof, and a warning
+ *       comes once the task is behind by {@code delete.retention.ms} or a day. Nor is a missing key a proof if retention has deleted
+ *       records, or if a processor can write the table.
  *   <li>A task counts as a live reader while it is less than 5 s behind.
  *   <li>A closing instance waits up to 5 s for its checks, and names the offsets that stay unchecked. The task's next owner repeats such a check,
  *       also after a crash.
@@ -88,7 +89,7 @@ public final class InputWatch implements GapChecks {
     private final EngineLog log;
     private final Clock clock;
     private final Executor background;
-    private final Consumer<InputLoss> onMissed;
+    private final Listener listener;
     private final Set<String> ignoredTopics;
     private final Map<Reader, OffsetGap> waiting = new ConcurrentSkipListMap<>(Reader.ORDER);
     private final Map<Reader, Long> notBeforeMs = new ConcurrentHashMap<>();
@@ -100,26 +101,34 @@ public final class InputWatch implements GapChecks {
     private final Set<String> unprotectedTopics = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
+    // Volatile: set by a check, and read by the threads that start one.
+    private volatile boolean hasStopped;
+
     // Guarded by this.
     private final Set<String> reported = new HashSet<>();
     private final Map<TopicPartition, Long> searched = new HashMap<>();
 
-    /**
-     * Takes a supplier of the present readers, since a pattern can match further topics.
-     *
-     * @param onMissed gets each loss of unprocessed records after its warning. It may block, and a failure of the log repeats the check
-     */
+    /** Acts on the losses of unprocessed records, on a background thread. */
+    public interface Listener {
+        /** Takes a loss after its warning. It may block, and a failure of the log repeats the check. */
+        void onMissed(InputLoss loss);
+
+        /** Stops the instance for a proven loss. Returns false if the instance may run on. */
+        boolean stopsFor(InputLoss loss);
+    }
+
+    /** Takes a supplier of the present readers, since a pattern can match further topics. */
     public InputWatch(
             Supplier<LiveReaders> readers,
             EngineLog log,
             Clock clock,
             Executor background,
-            Consumer<InputLoss> onMissed) {
+            Listener listener) {
         this.readers = readers;
         this.log = log;
         this.clock = clock;
         this.background = background;
-        this.onMissed = onMissed;
+        this.listener = listener;
         this.ignoredTopics = readers.get().inputsWithoutState();
     }
 
@@ -178,7 +187,7 @@ public final class InputWatch implements GapChecks {
 
     /** Starts to check the gaps that are due, if there are any. Call it periodically. */
     public void poll() {
-        if (waiting.keySet().stream().anyMatch(this::isDue) && isChecking.compareAndSet(false, true)) {
+        if (!hasStopped && waiting.keySet().stream().anyMatch(this::isDue) && isChecking.compareAndSet(false, true)) {
             try {
                 background.execute(this::checkDue);
             } catch (RejectedExecutionException closed) {
@@ -202,7 +211,7 @@ public final class InputWatch implements GapChecks {
 
     /** Waits a short time for the last checks, and names the gaps that stay unchecked. The application may never run again. */
     public void close() {
-        if (unchecked().isEmpty()) {
+        if (hasStopped || unchecked().isEmpty()) {
             return;
         }
         CompletableFuture.completedFuture(true)
@@ -214,7 +223,7 @@ public final class InputWatch implements GapChecks {
                 })
                 .join();
         Map<TopicPartition, Long> unchecked = unchecked();
-        if (!unchecked.isEmpty()) {
+        if (!hasStopped && !unchecked.isEmpty()) {
             LOG.warn(
                     "the instance ends before it has checked why its inputs have no records at the offsets {}. If such a topic is"
                             + " compacted and the application was behind, compare the results with the topic's source",
@@ -264,9 +273,13 @@ public final class InputWatch implements GapChecks {
                     present.storesOfStream(topic));
             inCheck.forEach((reader, gap) -> {
                 List<InputLoss> losses = present.lossesAt(gap, lookups);
+                if (hasStopped || losses.stream().filter(InputLoss::isProven).anyMatch(listener::stopsFor)) {
+                    hasStopped = true; // the gap stays pending, so the next start checks it again
+                    return;
+                }
                 losses.forEach(loss -> warn(loss, reader));
                 if (!reader.isLoading) {
-                    losses.forEach(onMissed);
+                    losses.forEach(listener::onMissed);
                 }
                 inCheck.remove(reader);
                 checked.put(reader, policy);

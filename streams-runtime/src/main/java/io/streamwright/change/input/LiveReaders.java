@@ -9,12 +9,13 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.OffsetGap;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.Tables;
+import io.streamwright.topology.ProcessorNode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Describes the stores of a running application to {@link RetainedInput}. Immutable. */
@@ -22,7 +23,7 @@ public final class LiveReaders {
     /** Limits the heap for a table's keys to 16 MB. */
     private static final int MAX_CHANGELOG_RECORDS = 1_000_000;
 
-    private final Tables tables;
+    private final Blueprint topology;
     private final TaskLayout layout;
     private final RecordedState recorded;
     private final InputReaders readers;
@@ -31,7 +32,7 @@ public final class LiveReaders {
     private final Set<String> inputsOfTables;
 
     public LiveReaders(Blueprint topology, TaskLayout layout, String applicationId, RecordedState recorded) {
-        this.tables = topology.tables();
+        this.topology = topology;
         this.layout = layout;
         this.recorded = recorded;
         this.readers = InputReaders.of(topology, layout, applicationId);
@@ -56,7 +57,9 @@ public final class LiveReaders {
         if (gap.load().isEmpty()) {
             var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
             return new RetainedInput(lookups, gap.partition(), gap.offset())
-                    .lossesAtGap(gap, readers, inputsOfTables.contains(topic), state);
+                    .lossesAtGap(gap, readers, inputsOfTables.contains(topic), state).stream()
+                    .map(loss -> loss.provenIf(loss.isProven() && tableOf(topic).noneMatch(this::mayHaveOwnRows)))
+                    .toList();
         }
         Set<String> affected = readers.storesOn(topic, InputUse.values());
         if (affected.size() <= 1) {
@@ -67,11 +70,21 @@ public final class LiveReaders {
                 .lossOfLoad(gap, affected).stream().toList();
     }
 
+    private Stream<String> tableOf(String input) {
+        return readers.tablesKeyedBy(input, recorded).stream()
+                .filter(name ->
+                        topology.tables().ofStore(name).filter(table -> !table.isDerived()).isPresent());
+    }
+
+    /** A processor may have written rows that the input never had. */
+    private boolean mayHaveOwnRows(String store) {
+        return topology.nodes(Objects.requireNonNull(topology.stores().get(store)).processors()).stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor && !processor.work().isBuiltIn());
+    }
+
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input, EngineLog log) {
-        return readers.tablesKeyedBy(input.topic(), recorded).stream()
-                .filter(name ->
-                        tables.ofStore(name).filter(table -> !table.isDerived()).isPresent())
+        return tableOf(input.topic())
                 .map(name -> Objects.requireNonNull(recorded.descriptions().get(name)))
                 .filter(StateDescription::hasOwnChangelog)
                 .findFirst()

@@ -247,11 +247,16 @@ public final class RetainedInput {
             return List.of();
         }
         List<InputLoss> losses = new ArrayList<>();
-        if (isTable && hasMissedDeletion(gap, state)) {
+        boolean isOverdue = gap.ageMs() >= lookups.overdueMs(partition.topic());
+        MissingKeys missing = isTable ? missingKeysAt(gap, isOverdue, state) : MissingKeys.NONE;
+        if (missing == MissingKeys.SOME || (missing == MissingKeys.UNKNOWN && isOverdue)) {
             losses.add(loss(
-                    readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
-                    "may have lost unread tombstones to delete.retention.ms",
-                    true));
+                            readers.storesOn(partition.topic(), InputUse.ROWS, InputUse.UPDATES),
+                            "may have lost unread tombstones to delete.retention.ms",
+                            true)
+                    .provenIf(missing == MissingKeys.SOME
+                            && startOffset == 0
+                            && (isOverdue || tombstoneHorizon().isPresent())));
         }
         Set<String> ofStreams = readers.storesOn(partition.topic(), InputUse.RECORDS);
         if (!ofStreams.isEmpty() && isGapDeleted()) {
@@ -273,17 +278,15 @@ public final class RetainedInput {
                 || removalIn(from, from + PROBE_OFFSETS).isPresent();
     }
 
-    private boolean hasMissedDeletion(OffsetGap gap, State state) {
-        boolean isOverdue = gap.ageMs() >= lookups.overdueMs(partition.topic());
+    private MissingKeys missingKeysAt(OffsetGap gap, boolean isOverdue, State state) {
         // Retention explains a missing key too, so after that the settings must point to the cleaner.
         boolean isSuspect =
                 startOffset > 0 ? isOverdue && mayBeCompacted() : isOverdue || gap.ageMs() >= MIN_DELETE_RETENTION_MS;
         if (!isSuspect || !(isGapDeleted() || mayLackTombstones())) {
-            return false;
+            return MissingKeys.NONE;
         }
         // The task runs on, so its keys may come from beyond the former end.
-        MissingKeys missing = missingKeys(state, () -> at(lookups.log(), partition, offset));
-        return missing == MissingKeys.SOME || (missing == MissingKeys.UNKNOWN && isOverdue);
+        return missingKeys(state, () -> at(lookups.log(), partition, offset));
     }
 
     /** Returns whether retention has passed a task's gap in a compacted topic, and so has left nothing to search. */

@@ -425,16 +425,69 @@ final class CompactedInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none,false", "all,false", "stream,false", "none,true", "all,true", "stream,true"})
+    @ValueSource(strings = {"tombstone", "reset", "accept"})
+    void tombstoneExpiresWhileStopped_eachStartStopsUntilARemedyIsFollowed(String remedy) throws InterruptedException {
+        topology = sumOfTable("none");
+        run();
+        harness.write("in", "bob", null);
+        removed.addAll(Set.of(2L, 4L));
+        failsChecks = true;
+        run(); // it ends before its check
+        failsChecks = false;
+        for (int start = 0; start < 2; start++) {
+            try (StreamsApp app = harness.app(topology, harness.settings())) {
+                app.start();
+                assertThat(AppHarness.awaitFailure(app)).hasMessageContainingAll("[sum, table]", "partial-input:in");
+            }
+        }
+
+        switch (remedy) {
+            case "tombstone" -> harness.write("in", "bob", null);
+            case "reset" ->
+                ApplicationReset.of(harness.settings())
+                        .readingAllInputs(StartingPoint.earliest())
+                        .run();
+            default -> {}
+        }
+        String accepted = remedy.equals("accept") ? "partial-input:in" : "";
+        try (StreamsApp app = harness.app(topology, harness.settings("deployment.accepted.changes", accepted))) {
+            app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            app.close(); // waits for the check
+
+            assertThat(app.failure()).isEmpty();
+        }
+        assertThat(total("out")).isEqualTo(remedy.equals("accept") ? "120" : "100");
+    }
+
+    @Test
+    void onlyReplacedRecordsAreCompactedWhileStopped_tableRunsOn() throws InterruptedException {
+        topology = sumOfTable("none");
+        run();
+        harness.write("in", "bob", null);
+        harness.write("in", "bob", "21");
+        removed.addAll(Set.of(2L, 4L));
+
+        try (StreamsApp app = harness.app(topology, harness.settings())) {
+            app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            app.close(); // waits for the check
+
+            assertThat(app.failure()).isEmpty();
+        }
+        assertThat(searches).hasPositiveValue();
+        assertThat(total("out")).isEqualTo("121");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all,false", "stream,false", "all,true", "stream,true"})
     void inputIsCompactedWhileStopped_instanceWarns(String reader, boolean firstEndsBeforeItsCheck)
             throws InterruptedException {
         topology = reader.equals("stream") ? sumOfStream() : sumOfTable(reader);
         run();
         harness.write("in", "bob", reader.equals("all") ? "21" : null);
         removed.addAll(reader.equals("all") ? Set.of(2L) : Set.of(2L, 4L));
-        String cause = Map.of(
-                        "none", "unread tombstones", "all", "a store is loaded from", "stream", "without a record")
-                .get(reader);
+        String cause = reader.equals("all") ? "a store is loaded from" : "without a record";
         if (firstEndsBeforeItsCheck) {
             failsChecks = true;
             run();
@@ -804,7 +857,15 @@ final class CompactedInputTest {
                 layout,
                 "app",
                 new DeploymentTopic(harness.log(), "app").read().deployment().state());
-        return new InputWatch(() -> readers, log, clock, background, loss -> {});
+        return new InputWatch(() -> readers, log, clock, background, new InputWatch.Listener() {
+            @Override
+            public void onMissed(InputLoss loss) {}
+
+            @Override
+            public boolean stopsFor(InputLoss loss) {
+                return false;
+            }
+        });
     }
 
     private Topology sumOfTable(String optimization) {

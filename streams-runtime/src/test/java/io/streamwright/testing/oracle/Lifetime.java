@@ -2,7 +2,6 @@ package io.streamwright.testing.oracle;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.streamwright.StreamsConfig;
 import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.testing.Warnings;
@@ -165,8 +164,7 @@ final class Lifetime implements AutoCloseable {
 
     /** Input from before a rescale has rows in their former partitions. The user leaves that risk to the questions of the commands. */
     private void acceptMisplacedRows() {
-        app.changeSetting(
-                StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
+        app.accept(
                 app.cluster().topics().names().stream()
                         .filter(topic -> !topic.startsWith(app.id() + "-"))
                         .sorted()

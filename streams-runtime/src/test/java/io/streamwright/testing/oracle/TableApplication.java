@@ -529,7 +529,8 @@ final class TableApplication implements Application {
         Deployment recorded = SimulatedImage.of(app.cluster(), app.id()).deployment();
         return app.hasQueuedReplays()
                 || recorded.fill().isPresent()
-                || !recorded.corrections().isEmpty();
+                || !recorded.corrections().isEmpty()
+                || !recorded.resends().isEmpty();
     }
 
     /** Lets the brokers clean what the application has read. With {@link Feature#LOST_INPUT} they go further, while it is stopped. */
@@ -542,6 +543,8 @@ final class TableApplication implements Application {
             stop(step.dice().oneIn(3));
             changeInput(step + "-unread");
             changeInput(step + "-replacing");
+            // Otherwise a table that has missed a deletion stops the application.
+            app.accept(bases.topics().stream().map(topic -> "partial-input:" + topic).toList());
         }
         bases.clean(step.dice(), losesUnread);
     }
