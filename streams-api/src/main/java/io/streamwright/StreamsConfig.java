@@ -139,6 +139,13 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String DSL_AGGREGATES_AS_OBJECTS_CONFIG = "dsl.aggregates.as.objects";
 
+    /**
+     * Whether the functions between a table's store and its aggregations always give a row the same result, also in later deployments. An
+     * aggregation then computes the value to subtract again, as in Kafka Streams, and the store of what each row has added is left out. Default
+     * false.
+     */
+    public static final String DSL_PURE_FUNCTIONS_CONFIG = "dsl.pure.functions";
+
     /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
     public static final String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
 

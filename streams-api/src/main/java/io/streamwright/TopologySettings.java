@@ -36,6 +36,11 @@ final class TopologySettings {
                     MEDIUM,
                     "Whether a cached aggregate stays an object until the commit, instead of passing through its serde for each record."),
             Setting.flag(
+                    StreamsConfig.DSL_PURE_FUNCTIONS_CONFIG,
+                    false,
+                    MEDIUM,
+                    "Whether the functions before a table's aggregation never change their results, so that it need not store what it has added."),
+            Setting.flag(
                     StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG,
                     false,
                     HIGH,

@@ -101,6 +101,7 @@ final class StreamsConfigTest {
                 "application.id",
                 "deployment.accepted.changes",
                 "dsl.aggregates.as.objects",
+                "dsl.pure.functions",
                 "dsl.combine.counts",
                 "errors.skip.scope",
                 "shadow.of",

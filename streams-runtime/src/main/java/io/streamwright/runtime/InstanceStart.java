@@ -114,7 +114,7 @@ final class InstanceStart {
         }
         // Only now, so that a refusal creates none. After joining, they would trigger another rebalance.
         topics.createInternal(layout.current(), verified.deployment().hasSeenTopicIds());
-        steps.run("create the internal topics", () -> verified.definitions().openSkipTopics(layout.current(), config));
+        steps.run("create the internal topics", () -> verified.definitions().openNoteTopics(layout.current(), config));
         deleteReplacedState();
         topics.lookUpOutputs(verified.isShadow());
         Joined joined = joinGroup(member, participant, remainsInGroup);

@@ -161,7 +161,7 @@ final class SteppedApp implements DrivenApp {
                     new LocalTasks(),
                     new RestoreReports(clock));
             var definitions = new TaskDefinitions(services, log);
-            definitions.openSkipTopics(layout, config);
+            definitions.openNoteTopics(layout, config);
             boolean reorders = layout.tasks().stream()
                     .anyMatch(task ->
                             task.id().partition() > 0 || task.subTopology().delaysRecords());

@@ -11,6 +11,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.change.replay.LackedUpdates;
+import io.streamwright.change.replay.TaskContributions;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.ReaderOptions;
 import io.streamwright.log.client.TopicCreation;
@@ -18,11 +19,11 @@ import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
-import io.streamwright.runtime.topics.SkipTopics;
+import io.streamwright.runtime.topics.NoteTopics;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
@@ -65,8 +66,8 @@ final class TaskDefinitions {
     private final SerdeFactory newKeySerde;
     private final SerdeFactory newValueSerde;
 
-    /** The partition counts of the usable {@link SkipStores}, by their owners. Volatile: set by the starting thread. */
-    private volatile Map<String, Integer> skipStores = Map.of();
+    /** The partition counts of the usable {@link NoteStores}, by their owners. Volatile: set by the starting thread. */
+    private volatile Map<String, Integer> noteStores = Map.of();
 
     TaskDefinitions(AppServices services, EngineLog log) {
         this(services, log, Map.of(), new Fills(services.topology()), _ -> {}, Set.of(), Set.of(), _ -> {});
@@ -99,16 +100,21 @@ final class TaskDefinitions {
         this.tracing = Tracing.load(settings.applicationId(), settings.configs());
     }
 
-    /** Finds or creates the topics in which tasks note skipped updates. Call it before any task opens. */
-    void openSkipTopics(TaskLayout layout, StreamsConfig config) {
-        var topics = new SkipTopics(
+    /** Finds or creates the topics in which tasks keep notes for the aggregations of tables. Call it before any task opens. */
+    void openNoteTopics(TaskLayout layout, StreamsConfig config) {
+        var topics = new NoteTopics(
                 new TopicCreation(log.topics(), config.topicSettings()),
                 settings.applicationId(),
                 InternalTopicSettings.of(config).compacted());
-        skipStores = topics.open(
+        Map<String, Integer> usable = new HashMap<>(topics.open(
+                NoteStores.Kind.SKIPS,
                 LackedUpdates.ownersOfNotes(topology),
                 layout,
-                Suppliers.memoize(() -> settings.task().newHandlers().get().maySkip())::get);
+                Suppliers.memoize(() -> settings.task().newHandlers().get().maySkip())::get));
+        if (!config.getBoolean(StreamsConfig.DSL_PURE_FUNCTIONS_CONFIG)) {
+            usable.putAll(topics.open(NoteStores.Kind.CONTRIBUTIONS, TaskContributions.ownersIn(topology), layout, () -> true));
+        }
+        noteStores = Map.copyOf(usable);
     }
 
     /** Returns the topics that only an earlier version has written. */
@@ -187,9 +193,11 @@ final class TaskDefinitions {
             boolean writesChangelog =
                     changelog.isPresent() && node.sourceAsChangelog().isEmpty();
             stores.add(new TaskStore(node.builder(), changelog, writesChangelog, settings.extraRetentionMs()));
-            if (spec.id().partition() < skipStores.getOrDefault(name, 0)) {
-                stores.add(SkipStores.definitionFor(
-                        node.builder(), settings.applicationId(), spec.id().partition()));
+            for (NoteStores.Kind kind : NoteStores.Kind.values()) {
+                if (spec.id().partition() < noteStores.getOrDefault(kind.storeOf(name), 0)) {
+                    stores.add(kind.definitionFor(
+                            node.builder(), settings.applicationId(), spec.id().partition()));
+                }
             }
             if (editedStores.contains(name)) {
                 stores.add(RowEdits.definitionFor(

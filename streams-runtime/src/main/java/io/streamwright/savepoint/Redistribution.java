@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.change.deploy.ReplayPlacement;
 import io.streamwright.change.fill.FillPlan;
+import io.streamwright.change.replay.TaskContributions;
 import io.streamwright.change.replay.ReplayState;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.StateDescription;
@@ -15,7 +16,7 @@ import io.streamwright.log.client.EngineLog;
 import io.streamwright.migration.RecordedKinds;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.task.graph.SkippedOffsets;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.MovedTimes;
@@ -87,9 +88,9 @@ final class Redistribution {
                     name, store.rescaled(changelog, input -> growth.of(input).after(), hashedInputs(name)));
         });
         manifest.edits().forEach((name, edits) -> moved.put(edits.name(), moveBeside(name, edits, RowMove::edits)));
-        topics.forEach((name, notes) -> SkipStores.ownerOf(manifest.applicationId(), name)
+        topics.forEach((name, notes) -> NoteStores.ownerOf(manifest.applicationId(), name)
                 .filter(growth.used::containsKey)
-                .ifPresent(owner -> moved.put(name, moveBeside(owner, notes, RowMove::skips))));
+                .ifPresent(owner -> moved.put(name, moveBeside(owner, notes, RowMove::notes))));
         manifest.topics().stream()
                 .filter(manifest::holdsReplays)
                 .forEach(replays ->
@@ -349,6 +350,7 @@ final class Redistribution {
                 Lists.transform(manifest.topics(Role.REPARTITION), SavedTopic::name),
                 maxLength);
         FillPlan.keepCommonProgress(Lists.transform(sources, CommittedTime::saved), merged.saved());
+        TaskContributions.keepCommonProgress(Lists.transform(sources, CommittedTime::saved), merged.saved());
         return merged;
     }
 

@@ -21,7 +21,7 @@ import io.streamwright.log.client.TopicCreation;
 import io.streamwright.migration.RecordedKinds;
 import io.streamwright.runtime.topics.StreamTimeRetention;
 import io.streamwright.savepoint.SavedTopic.Role;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -159,7 +159,7 @@ final class RestoredTopics {
         Optional<RowKind> kind =
                 storeOf(saved).map(store -> RecordedKinds.of(store.getKey(), store.getValue(), List.of()));
         String lag = TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG;
-        if (SkipStores.ownerOf(manifest.applicationId(), saved.name()).isPresent()) {
+        if (NoteStores.ownerOf(manifest.applicationId(), saved.name()).isPresent()) {
             return derived;
         }
         if (kind.isEmpty()) {

@@ -11,7 +11,7 @@ import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.RowFormat;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.buffer.BufferFormat;
 import io.streamwright.store.versioned.VersionedKeys;
 import io.streamwright.task.timer.StoredTimers;
@@ -40,14 +40,14 @@ record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, L
         forEach((edit, former) -> add(edit, keyOf(edit), former));
     }
 
-    /** A note of a skipped update has the changelog key of its row, or the key of its record, which needs no conversion. */
-    void skips() {
+    /** A note has the changelog key of its row, or the key of its record, which needs no conversion. */
+    void notes() {
         var ofRecords = new RowPlacement(
                 placement.store(), placement.partitioning(), placement.keys(), key -> key, placement.partitioner());
         forEach((note, former) -> {
             byte[] own = requireNonNull(note.key());
-            byte[] key = SkipStores.ownersKeyIn(own);
-            if (SkipStores.isOfInput(own)) {
+            byte[] key = NoteStores.ownersKeyIn(own);
+            if (NoteStores.isOfInput(own)) {
                 targets.get(ofRecords.of(key, former)).add(note);
             } else {
                 add(note, keyOf(new LogRecord(-1, note.timestamp(), key, note.value(), note.headers())), former);

@@ -4,7 +4,7 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.RowEdits;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.TaskReplica;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.snapshot.Snapshots;
@@ -80,7 +80,7 @@ public final class StandbyTask implements AutoCloseable {
     /** Returns the sum of the changelog positions of the topology's stores, which the assignor compares with their ends. */
     public long positions() {
         return replicas.stream()
-                .filter(store -> RowEdits.editedBy(store.name()).isEmpty() && !SkipStores.isStore(store.name()))
+                .filter(store -> RowEdits.editedBy(store.name()).isEmpty() && !NoteStores.isStore(store.name()))
                 .mapToLong(store -> context.stores().position(store.name()))
                 .sum();
     }

@@ -11,7 +11,7 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.fault.RecordFault;
@@ -605,7 +605,7 @@ public final class Task {
     /** Returns the stores by name as processors see them, with uncommitted writes. */
     public Map<String, StateStore> stores() {
         owner.check();
-        return Maps.filterKeys(context.stores().all(), name -> !SkipStores.isStore(name));
+        return Maps.filterKeys(context.stores().all(), name -> !NoteStores.isStore(name));
     }
 
     /** Returns the committed content of the stores, for other threads. */

@@ -7,7 +7,7 @@ import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.client.EngineLog;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ public record OwnTopics(
             found.names.add(topic);
             if (!consumed.contains(topic)) {
                 if (isChangelog
-                        ? listsChangelogs && SkipStores.ownerOf(id, topic).isEmpty()
+                        ? listsChangelogs && NoteStores.ownerOf(id, topic).isEmpty()
                         : recorded.isComplete()) {
                     found.unrecorded.add(topic);
                 } else {

@@ -5,6 +5,7 @@ import io.streamwright.change.correct.MendFeed.Step;
 import io.streamwright.change.correct.MendMark.State;
 import io.streamwright.control.Entry;
 import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.InputTurns;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.OffsetValues;
@@ -27,11 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class TaskMend implements WorkSource, OffsetKeeper {
     private static final long POLL_MS = 20;
 
-    /** Rows and queued input take turns of this length. */
-    private static final long SLICE_MS = 10;
-
     private final MendFeed feed;
     private final TaskAccess task;
+    private final InputTurns turns;
     private final String prefix;
 
     /** Gives null unless the task has a part in the instance's latest step. */
@@ -52,12 +51,10 @@ final class TaskMend implements WorkSource, OffsetKeeper {
     /** Done when the instance knows of any hold that the task's former owner has confirmed. Null until the task opens. */
     private @Nullable Future<?> refresh;
 
-    private boolean isInputsTurn;
-    private long turnEndMs = Long.MIN_VALUE;
-
     TaskMend(MendFeed feed, TaskAccess task, String prefix, Supplier<@Nullable Step> steps) {
         this.feed = feed;
         this.task = task;
+        this.turns = new InputTurns(task.queues());
         this.prefix = prefix;
         this.steps = steps;
     }
@@ -167,12 +164,7 @@ final class TaskMend implements WorkSource, OffsetKeeper {
         if (state == State.WAITING && feed.hasCaughtUp(present, nowMs)) {
             state = State.SENDING;
         }
-        if (nowMs >= turnEndMs) {
-            isInputsTurn = !isInputsTurn;
-            turnEndMs = nowMs + SLICE_MS;
-        }
-        return state == State.SENDING
-                && !(isInputsTurn && task.queues().stream().anyMatch(queue -> queue.size() > 0));
+        return state == State.SENDING && turns.allowWork(nowMs);
     }
 
     @Override

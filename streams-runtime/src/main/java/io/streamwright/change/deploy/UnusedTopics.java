@@ -7,7 +7,7 @@ import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.topology.SinkDefinition;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ record UnusedTopics(Declaration declared, LogFacts facts, PendingWorkCheck pendi
                 unused.removeIf(topic -> topic.startsWith(otherApplication + "-"));
             }
         }
-        unused.removeIf(name -> SkipStores.ownerOf(applicationId, name)
+        unused.removeIf(name -> NoteStores.ownerOf(applicationId, name)
                 .filter(declared.topology().stores()::containsKey)
                 .isPresent());
         RecordedTopics own = declared.topics();

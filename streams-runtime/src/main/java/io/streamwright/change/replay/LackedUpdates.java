@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.change.fill.SentRows;
 import io.streamwright.change.replay.UnsentUpdates.Unsent;
 import io.streamwright.log.client.DeadLetterHeaders;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.DeadLetterFacts;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -48,19 +47,29 @@ public final class LackedUpdates implements TransactionalState {
         this.task = task;
     }
 
-    /** Returns the stores that need one of the {@link SkipStores} if a handler can skip. An aggregation without a changelog needs none. */
+    /** Returns the stores that need one of the {@link NoteStores} if a handler can skip. An aggregation without a changelog needs none. */
     public static Set<String> ownersOfNotes(Blueprint topology) {
-        Predicate<TableOperator> isLogged = table -> table.kind() == TableOperator.Kind.AGGREGATION
-                && requireNonNull(topology.stores().get(table.store().orElseThrow()))
-                        .hasOwnChangelog();
-        Set<String> owners = new TreeSet<>(UpdatePaths.storesOf(
-                topology.tables().all().stream().filter(isLogged).toList()));
-        if (!owners.isEmpty()) {
-            Grouping.allOf(topology).stream()
-                    .filter(grouping -> grouping.aggregations().stream().anyMatch(isLogged))
-                    .forEach(grouping -> owners.add(grouping.keyStore()));
-        }
+        Set<String> owners = new TreeSet<>(UpdatePaths.storesOf(loggedAggregations(topology)));
+        loggedGroupings(topology).forEach(grouping -> owners.add(grouping.keyStore()));
         return owners;
+    }
+
+    /** Returns the groupings that have an aggregation with a changelog. */
+    static List<Grouping> loggedGroupings(Blueprint topology) {
+        List<TableOperator> logged = loggedAggregations(topology);
+        return logged.isEmpty()
+                ? List.of()
+                : Grouping.allOf(topology).stream()
+                        .filter(grouping -> grouping.aggregations().stream().anyMatch(logged::contains))
+                        .toList();
+    }
+
+    private static List<TableOperator> loggedAggregations(Blueprint topology) {
+        return topology.tables().all().stream()
+                .filter(table -> table.kind() == TableOperator.Kind.AGGREGATION
+                        && requireNonNull(topology.stores().get(table.store().orElseThrow()))
+                                .hasOwnChangelog())
+                .toList();
     }
 
     static LackedUpdates connect(ReplayFeed feed, TaskAccess task, Optional<SentRows> fill) {
@@ -69,7 +78,7 @@ public final class LackedUpdates implements TransactionalState {
         List<String> stores =
                 task.definition().stores().stream().map(TaskStore::name).toList();
         for (String owner : stores) {
-            if (stores.contains(SkipStores.storeOf(owner))) {
+            if (stores.contains(NoteStores.Kind.SKIPS.storeOf(owner))) {
                 notes.put(
                         owner, task.context().rollback().register(new SkipNotes(task.context(), owner, feed.builds())));
             }
@@ -163,6 +172,10 @@ public final class LackedUpdates implements TransactionalState {
         return senders.stream()
                 .filter(sender -> sender.serves(aggregation, store))
                 .findAny();
+    }
+
+    Optional<UnsentUpdates> senderAt(String node) {
+        return senders.stream().filter(sender -> sender.sender().equals(node)).findAny();
     }
 
     @Override

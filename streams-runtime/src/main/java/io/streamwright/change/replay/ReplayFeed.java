@@ -46,7 +46,7 @@ public final class ReplayFeed {
 
     final ReplayTopic topic;
     final Fills fills;
-    private final Blueprint topology;
+    final Blueprint topology;
     private final EngineLog log;
     private final Executor background;
     private final Executor searches;

@@ -7,7 +7,7 @@ import com.google.common.hash.Hashing;
 import io.streamwright.control.Builds;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.TableOperator;
@@ -15,7 +15,7 @@ import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** One of a task's {@link SkipStores}. Confined to the task's thread. */
+/** One of a task's {@link NoteStores}. Confined to the task's thread. */
 final class SkipNotes implements TransactionalState {
     private final TaskContext task;
     private final String name;
@@ -26,7 +26,7 @@ final class SkipNotes implements TransactionalState {
 
     SkipNotes(TaskContext task, String owner, Builds builds) {
         this.task = task;
-        this.name = SkipStores.storeOf(owner);
+        this.name = NoteStores.Kind.SKIPS.storeOf(owner);
         this.builds = builds;
     }
 
@@ -56,7 +56,7 @@ final class SkipNotes implements TransactionalState {
         store().put(Bytes.wrap(key), note);
     }
 
-    @SuppressWarnings("unchecked") // as SkipStores defines it
+    @SuppressWarnings("unchecked") // as NoteStores defines it
     private KeyValueStore<Bytes, byte[]> store() {
         return (KeyValueStore<Bytes, byte[]>) task.stores().store(name);
     }

@@ -128,7 +128,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     public static void connect(ReplayFeed feed, TaskAccess task, Optional<SentRows> fill) {
         var marks = new SkipMarks(task);
         task.addKeeper(marks);
+        Optional<TaskContributions> contributions = TaskContributions.connect(feed, task, fill);
         LackedUpdates lacked = LackedUpdates.connect(feed, task, fill);
+        contributions.ifPresent(own -> own.respect(lacked));
         var skips = new TaskSkips(feed, task, marks, lacked);
         task.nodes().assessSkipsWith(skips);
         var late = new LateReplays(feed, task);

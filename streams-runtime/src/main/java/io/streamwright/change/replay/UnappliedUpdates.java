@@ -10,7 +10,7 @@ import io.streamwright.dsl.operator.regroup.ChangeSerializer;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.processor.api.Record;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.graph.NodeCalls;
@@ -189,7 +189,7 @@ final class UnappliedUpdates implements TransactionalState {
         }
 
         private byte[] keyOf(long number) {
-            return SkipStores.keyOf(
+            return NoteStores.keyOf(
                     group,
                     notes.about(aggregation)
                             .putLong(number)

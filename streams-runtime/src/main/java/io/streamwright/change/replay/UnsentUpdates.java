@@ -13,7 +13,7 @@ import io.streamwright.dsl.operator.Change;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.RowEdits;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.graph.NodeCalls;
@@ -177,6 +177,10 @@ final class UnsentUpdates {
                 .forEach(aggregation -> notes.put(keyOf(idOf(key), aggregation), rows));
     }
 
+    boolean hasNote(Object key, TableOperator aggregation) {
+        return notesOf(key).containsKey(aggregation);
+    }
+
     private Map<TableOperator, byte[]> notesOf(Object key) {
         if (!notes.mayHaveAny()) {
             return Map.of();
@@ -304,7 +308,7 @@ final class UnsentUpdates {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         for (String store : grouping.storeByEntry().values()) {
             FieldBytes.writeText(out, store);
-            FieldBytes.write(out, SkipStores.bytesIn(store(store), valueByStore.apply(store)));
+            FieldBytes.write(out, NoteStores.bytesIn(store(store), valueByStore.apply(store)));
         }
         return out.toByteArray();
     }
@@ -316,7 +320,7 @@ final class UnsentUpdates {
             String store = FieldBytes.readText(in);
             byte[] value = FieldBytes.readBytes(in);
             if (grouping.storeByEntry().containsValue(store)) {
-                values.put(store, SkipStores.valueIn(store(store), value));
+                values.put(store, NoteStores.valueIn(store(store), value));
             }
         }
         return values;
@@ -337,11 +341,11 @@ final class UnsentUpdates {
     }
 
     private byte[] idOf(Object key) {
-        return SkipStores.idIn(store(grouping.keyStore()), key);
+        return NoteStores.idIn(store(grouping.keyStore()), key);
     }
 
     private byte[] keyOf(byte[] id, TableOperator aggregation) {
-        return SkipStores.keyOf(id, notes.about(aggregation).hash().asBytes(), false);
+        return NoteStores.keyOf(id, notes.about(aggregation).hash().asBytes(), false);
     }
 
     private StateStore store(String name) {

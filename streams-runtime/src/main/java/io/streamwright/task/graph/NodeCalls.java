@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import io.streamwright.topology.SourceNode;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,11 +34,14 @@ public final class NodeCalls {
     private final TaskContext task;
     private final RecordFaults faults;
     private final OperatorSteps steps;
+    private final BiFunction<String, SourceNode, InputFormat> inputFormats;
 
     private @Nullable Router router;
     private @Nullable Gates gates;
 
-    NodeCalls(Map<String, GraphNode> nodes, TaskContext task, RecordFaults faults) {
+    /** Takes what gives the format of a source's {@code key} or {@code value}. */
+    NodeCalls(Map<String, GraphNode> nodes, TaskContext task, RecordFaults faults, BiFunction<String, SourceNode, InputFormat> inputFormats) {
+        this.inputFormats = inputFormats;
         this.nodes = nodes;
         this.task = task;
         this.faults = faults;
@@ -109,6 +114,12 @@ public final class NodeCalls {
     public @Nullable Object readValue(String source, byte[] value) {
         return ((SourceStep) node(source))
                 .readValue(Objects.requireNonNull(task.cursor().partition()), input(), value);
+    }
+
+    /** Returns the format of the repartition topic between one of the task's sinks and a source of any task. */
+    public TopicFormat formatOf(String sink, SourceNode source) {
+        return ((SinkStep) node(sink))
+                .formatFor(inputFormats.apply("key", source), inputFormats.apply("value", source));
     }
 
     /** Returns how many records have left a node. */

@@ -110,7 +110,7 @@ public final class ProcessorGraph {
     }
 
     public NodeCalls calls() {
-        return new NodeCalls(nodes, task, faults);
+        return new NodeCalls(nodes, task, faults, this::input);
     }
 
     public InputSource source(String name) {
@@ -238,8 +238,8 @@ public final class ProcessorGraph {
                 node.name(),
                 task,
                 faults,
-                input("key", node, node.keyDeserializer()),
-                input("value", node, node.valueDeserializer()),
+                input("key", node),
+                input("value", node),
                 extractor,
                 TAKE_RECORD_TIMESTAMP.contains(extractor.getClass()),
                 task.futureTimestamps(node));
@@ -270,7 +270,8 @@ public final class ProcessorGraph {
         return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
     }
 
-    private InputFormat input(String part, SourceNode node, @Nullable Deserializer<?> given) {
+    private InputFormat input(String part, SourceNode node) {
+        Deserializer<?> given = part.equals("key") ? node.keyDeserializer() : node.valueDeserializer();
         boolean isInput = !restores && node.topics().stream().noneMatch(TopicRef::internal);
         if (given == null) {
             return new InputFormat(part, defaultSide(node.name(), part, Serde::deserializer), true, isInput);

@@ -287,6 +287,10 @@ final class SinkStep extends GraphNode {
         }
     }
 
+    TopicFormat formatFor(InputFormat keysIn, InputFormat valuesIn) {
+        return new TopicFormat(task.declaredName(destination()), keys, values, keysIn, valuesIn);
+    }
+
     /** Returns the name of its topic, or its own label if each record has another. */
     String destination() {
         return target instanceof SinkNode.FixedTopic to

@@ -11,7 +11,7 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
 import io.streamwright.store.RowEdits;
-import io.streamwright.store.SkipStores;
+import io.streamwright.store.NoteStores;
 import io.streamwright.task.Task;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
@@ -104,11 +104,11 @@ final class TransactionAudit {
         tasks.forEach(task -> checkWatermarks(task, next));
     }
 
-    /** A start adds stores for the edits that a restore has left, and for skipped updates. */
+    /** A start adds stores for the edits that a restore has left, and for the notes of aggregations. */
     private boolean hasStoreBeside(TaskSpec task, TopicPartition changelog) {
         return changelog.partition() == task.id().partition()
                 && task.subTopology().stores().stream()
-                        .flatMap(store -> Stream.of(RowEdits.storeOf(store), SkipStores.storeOf(store)))
+                        .flatMap(store -> Stream.of(RowEdits.storeOf(store), NoteStores.Kind.SKIPS.storeOf(store), NoteStores.Kind.CONTRIBUTIONS.storeOf(store)))
                         .anyMatch(store -> changelog.topic().equals(app.id() + "-" + store + "-changelog"));
     }
 

@@ -25,6 +25,9 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
         implements Undoable {
     private final KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> selector;
 
+    /** What a row has added to a group. The engine gives it as the row's old value, which the selector then does not get. */
+    public record Selected(Object group, Object value) {}
+
     private RegroupTable(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> selector) {
         this.selector = selector;
@@ -45,7 +48,9 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
             return;
         }
         KeyValue<KOut, VOut> joined = selected(record.key(), record.value().newValue());
-        KeyValue<KOut, VOut> left = selected(record.key(), record.value().oldValue());
+        KeyValue<KOut, VOut> left = record.value().oldValue() instanceof Selected added
+                ? typed(added)
+                : selected(record.key(), record.value().oldValue());
         if (joined != null && left != null && joined.key.equals(left.key)) {
             send(record, joined.key, new Change<>(joined.value, left.value));
             return;
@@ -56,6 +61,11 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
         if (joined != null) {
             send(record, joined.key, new Change<>(joined.value, null));
         }
+    }
+
+    @SuppressWarnings("unchecked") // it was read with the serdes of this grouping
+    private KeyValue<KOut, VOut> typed(Selected added) {
+        return new KeyValue<>((KOut) added.group(), (VOut) added.value());
     }
 
     private void send(Record<K, Change<V>> cause, KOut group, Change<VOut> change) {

@@ -6,44 +6,63 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.topology.TableStore;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of the store in which a task notes the skipped updates that belong to another store's keys.
+ * The format of the stores in which a task keeps notes that belong to another store's keys.
  *
  * <p>A key has the key of that store or of its input, then a hash (16), and then a byte that is 1 for a key of the input.
  */
-public final class SkipStores {
-    private static final String SUFFIX = "-streamwright-skips";
-    private static final String CHANGELOG_SUFFIX = SUFFIX + "-changelog";
+public final class NoteStores {
+    private static final String CHANGELOG = "-changelog";
     private static final int HASH_BYTES = 16;
 
-    private SkipStores() {}
+    private NoteStores() {}
 
-    /** Returns the name of the store that has the notes of another. */
-    public static String storeOf(String owner) {
-        return owner + SUFFIX;
+    /** What the notes of a store are about. */
+    public enum Kind {
+        /** The skipped updates that an aggregation lacks. */
+        SKIPS("-streamwright-skips"),
+        /** What each row has added to the aggregations of its table. */
+        CONTRIBUTIONS("-streamwright-added");
+
+        private final String suffix;
+
+        Kind(String suffix) {
+            this.suffix = suffix;
+        }
+
+        /** Returns the name of the store that has the notes of another. */
+        public String storeOf(String owner) {
+            return owner + suffix;
+        }
+
+        public String changelogOf(String applicationId, String owner) {
+            return applicationId + "-" + storeOf(owner) + CHANGELOG;
+        }
+
+        public TaskStore definitionFor(StoreBuilder<?> owner, String applicationId, int partition) {
+            return TaskStore.beside(owner, storeOf(owner.name()), changelogOf(applicationId, owner.name()), partition);
+        }
     }
 
     public static boolean isStore(String name) {
-        return name.endsWith(SUFFIX);
-    }
-
-    public static String changelogOf(String applicationId, String owner) {
-        return applicationId + "-" + owner + CHANGELOG_SUFFIX;
+        return Stream.of(Kind.values()).anyMatch(kind -> name.endsWith(kind.suffix));
     }
 
     /** Returns the store whose notes a topic has, if it is named like such a changelog of the application. */
     public static Optional<String> ownerOf(String applicationId, String topic) {
         int start = applicationId.length() + 1;
-        int end = topic.length() - CHANGELOG_SUFFIX.length();
-        return topic.startsWith(applicationId + "-") && topic.endsWith(CHANGELOG_SUFFIX) && start < end
-                ? Optional.of(topic.substring(start, end))
-                : Optional.empty();
+        return Stream.of(Kind.values())
+                .map(kind -> kind.suffix + CHANGELOG)
+                .filter(suffix -> topic.startsWith(applicationId + "-") && topic.endsWith(suffix) && start < topic.length() - suffix.length())
+                .map(suffix -> topic.substring(start, topic.length() - suffix.length()))
+                .findAny();
     }
 
-    public static TaskStore definitionFor(StoreBuilder<?> owner, String applicationId, int partition) {
-        return TaskStore.beside(owner, storeOf(owner.name()), changelogOf(applicationId, owner.name()), partition);
+    public static byte[] hashIn(byte[] key) {
+        return Arrays.copyOfRange(key, key.length - HASH_BYTES - 1, key.length - 1);
     }
 
     public static byte[] keyOf(byte[] ownersKey, byte[] hash, boolean isOfInput) {

@@ -1,0 +1,336 @@
+package io.streamwright.change.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.hash.Hashing;
+import io.streamwright.change.fill.KeyScan;
+import io.streamwright.change.fill.SentRows;
+import io.streamwright.change.fill.StoreAccess;
+import io.streamwright.control.DeploymentCodec;
+import io.streamwright.control.EditMarks;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.store.ListedKeys.Listed;
+import io.streamwright.store.NoteStores;
+import io.streamwright.store.TaskStore;
+import io.streamwright.task.TaskAccess;
+import io.streamwright.task.graph.InputTurns;
+import io.streamwright.task.graph.NodeContext;
+import io.streamwright.task.graph.WorkSource;
+import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.OffsetValues;
+import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.TaskTime;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.TableRows;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none.
+ *
+ * <p><b>Invariant: the contributions are valid if the offset of each input that has had records carries this class's mark.</b> Kafka Streams, a
+ * run without the store and a tool that sets offsets all drop the mark, and an edit of a savepoint changes its name. The task then deletes all
+ * contributions before it takes input.
+ *
+ * <p>Beside its input, it then learns what the present functions give for each row, and deletes the contributions to aggregations that
+ * were rebuilt or removed. Confined to the task's thread.
+ */
+public final class TaskContributions implements OffsetKeeper, WorkSource {
+    private static final String PREFIX = "contributions/";
+    private static final String LEARNT = PREFIX + "learnt";
+    private static final String LEARNING = PREFIX + "learning";
+    private static final String SCAN = PREFIX + "scan";
+    private static final int BATCH_KEYS = 512;
+
+    private final TaskAccess task;
+    private final List<Contributions> all = new ArrayList<>();
+    private final List<Rows> scans = new ArrayList<>();
+    private final InputTurns turns;
+    private final String markPrefix;
+
+    private Function<String, Optional<UnsentUpdates>> skipped = _ -> Optional.empty();
+    private boolean areValid;
+    private boolean isLearnt;
+
+    /** Null until it is known whether the stores have anything to delete or to learn. */
+    private @Nullable Sweep sweep;
+
+    private int scanIndex;
+    private @Nullable KeyScan scan;
+    private OffsetValues restored = new OffsetValues();
+    private @Nullable OpenRows reader;
+
+    /** A store with keys of a grouping's table. */
+    private record Rows(Contributions contributions, String store) {}
+
+    private record OpenRows(NodeContext context, TableRows.Reader rows) {}
+
+    private TaskContributions(TaskAccess task, EditMarks edits) {
+        this.task = task;
+        this.turns = new InputTurns(task.queues());
+        this.markPrefix = PREFIX
+                + Hashing.murmur3_128().hashString(DeploymentCodec.encode(edits, EditMarks.class), UTF_8) + "/";
+    }
+
+    /** Returns the stores beside which contributions are kept. Those of windows would have to expire with them, and are left out. */
+    public static Set<String> ownersIn(Blueprint topology) {
+        Predicate<String> hasWindows = store ->
+                requireNonNull(topology.stores().get(store)).content().windows().isPresent();
+        Set<String> owners = new TreeSet<>();
+        LackedUpdates.loggedGroupings(topology).stream()
+                .filter(grouping -> grouping.rows().keyStores().stream().noneMatch(hasWindows))
+                .forEach(grouping -> owners.add(grouping.keyStore()));
+        return owners;
+    }
+
+    /** Gives a new task its contributions, if it has a store for any. Call it before {@link LackedUpdates#connect}. */
+    static Optional<TaskContributions> connect(ReplayFeed feed, TaskAccess task, Optional<SentRows> fill) {
+        List<String> stores = Lists.transform(task.definition().stores(), TaskStore::name);
+        if (stores.stream().noneMatch(NoteStores::isStore)) {
+            return Optional.empty();
+        }
+        var own = new TaskContributions(task, feed.edits());
+        for (Grouping grouping : feed.groupings()) {
+            if (stores.contains(NoteStores.Kind.CONTRIBUTIONS.storeOf(grouping.keyStore()))) {
+                var contributions = new Contributions(grouping, feed, task, fill.orElseThrow(), () -> own.areValid);
+                contributions.connect();
+                own.all.add(contributions);
+                grouping.rows().keyStores().forEach(store -> own.scans.add(new Rows(contributions, store)));
+            }
+        }
+        if (own.all.isEmpty()) {
+            return Optional.empty();
+        }
+        task.addKeeper(own);
+        task.addSource(own.new Clearing());
+        task.addSource(own);
+        return Optional.of(own);
+    }
+
+    /** Leaves out the rows of which an aggregation has an older value, because it lacks a skipped update. */
+    void respect(LackedUpdates lacked) {
+        skipped = lacked::senderAt;
+    }
+
+    @Override
+    public void restore(OffsetValues committed) {
+        close();
+        restored = committed;
+        Predicate<TopicPartition> isMarked = input -> committed.get(markOf(input)) != OffsetValues.NONE;
+        areValid = task.queues().stream().anyMatch(queue -> isMarked.test(queue.partition()))
+                && task.queues().stream()
+                        .allMatch(queue -> isMarked.test(queue.partition()) || queue.partitionTime() == TaskTime.UNKNOWN);
+        isLearnt = areValid && committed.get(LEARNT) == fingerprint();
+        scanIndex = isResuming() ? (int) committed.get(SCAN, 0) : 0;
+        scan = null;
+        sweep = null;
+    }
+
+    private boolean isResuming() {
+        return areValid && restored.get(LEARNING) == fingerprint();
+    }
+
+    /** An internal topic keeps its mark under another application id. */
+    private String markOf(TopicPartition input) {
+        String id = task.context().environment().applicationId() + "-";
+        return markPrefix + (input.topic().startsWith(id) ? input.topic().substring(id.length()) : input.topic());
+    }
+
+    private long fingerprint() {
+        return all.stream().mapToLong(Contributions::fingerprint).sum() >>> 1;
+    }
+
+    @Override
+    public void save(TopicPartition input, OffsetValues saved) {
+        if (!areValid) {
+            return;
+        }
+        saved.put(markOf(input), 1);
+        if (isLearnt) {
+            saved.put(LEARNT, fingerprint());
+        } else if (scan != null) {
+            saved.put(LEARNING, fingerprint());
+            saved.put(SCAN, scanIndex);
+            scan.save(saved);
+        }
+    }
+
+    /** Corrects the merged metadata of tasks whose keys another one takes over: it must look at all rows unless all of them had. */
+    public static void keepCommonProgress(List<OffsetValues> sources, OffsetValues merged) {
+        merged.remove(LEARNING);
+        if (sources.stream().anyMatch(source -> source.get(LEARNT) != merged.get(LEARNT))) {
+            merged.remove(LEARNT);
+        }
+    }
+
+    @Override
+    public Precedence precedence() {
+        return Precedence.BEFORE_RECORDS;
+    }
+
+    @Override
+    public boolean holdsInput() {
+        return false;
+    }
+
+    @Override
+    public boolean owesResults() {
+        return areValid && !isLearnt && !task.holds(Hold.WALL_CLOCK);
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return owesResults() && turns.allowWork(nowMs);
+    }
+
+    @Override
+    public Unit runNext() {
+        if (scanIndex < scans.size()) {
+            learnNext(scans.get(scanIndex));
+            return Unit.STEP;
+        }
+        if (sweep == null) {
+            sweep = new Sweep(key -> all.stream().anyMatch(contributions -> contributions.owns(key)));
+        }
+        isLearnt = !sweep.next();
+        return Unit.LEFT_OUT;
+    }
+
+    private void learnNext(Rows rows) {
+        task.flushCaches();
+        if (scan == null) {
+            scan = scanOf(rows);
+            if (isResuming() && restored.get(SCAN) == scanIndex) {
+                scan.restore(restored, /* repeats= */ true);
+            }
+        }
+        Listed<Object> listed = scan.next();
+        if (listed == null) {
+            close();
+            scan = ++scanIndex < scans.size() ? scanOf(scans.get(scanIndex)) : scan;
+            return;
+        }
+        Grouping grouping = rows.contributions.grouping;
+        task.nodes()
+                .runUnit(
+                        grouping.sender(),
+                        List.of(PREFIX, rows.store, listed.position()),
+                        listed.key().held().get(),
+                        () -> learn(rows.contributions, listed));
+    }
+
+    private void learn(Contributions contributions, Listed<Object> listed) {
+        Grouping grouping = contributions.grouping;
+        List<Object> keys = new ArrayList<>(1);
+        // A key that cannot be read gets no update either.
+        var _ = task.nodes().attempt(grouping.sender(), () -> keys.add(listed.key().read()));
+        keys.forEach(key -> contributions.learn(
+                key, () -> rowsOf(grouping).find(key), skipped.apply(grouping.sender()).orElse(null)));
+    }
+
+    private TableRows.Reader rowsOf(Grouping grouping) {
+        if (reader == null) {
+            NodeContext context = task.nodes().openContext();
+            reader = new OpenRows(context, grouping.rows().open(context));
+        }
+        return reader.rows;
+    }
+
+    private KeyScan scanOf(Rows rows) {
+        return new KeyScan(new StoreAccess(task.context()).keys(rows.store), PREFIX);
+    }
+
+    @Override
+    public void close() {
+        OpenRows open = reader;
+        reader = null;
+        if (open != null) {
+            task.nodes().closeContext(open.context, open.rows::close);
+        }
+    }
+
+    /** Deletes all contributions that may be stale. A new task has nothing to delete or to learn, and needs no transaction for that. */
+    private final class Clearing implements WorkSource.Exclusive {
+        @Override
+        public boolean holdsInput() {
+            if (!areValid && sweep == null) {
+                sweep = new Sweep(_ -> false);
+                if (!sweep.hasNext()) {
+                    begin();
+                }
+            }
+            return !areValid;
+        }
+
+        @Override
+        public Unit runNext() {
+            if (!requireNonNull(sweep).next()) {
+                begin();
+            }
+            return Unit.LEFT_OUT;
+        }
+
+        private void begin() {
+            areValid = true;
+            sweep = null;
+            restored = new OffsetValues();
+            isLearnt = scans.stream().allMatch(rows -> scanOf(rows).next() == null);
+        }
+    }
+
+    /** One pass over the stored contributions, which deletes those that it should not keep. It keeps no iterator open. */
+    private final class Sweep {
+        private final Predicate<Bytes> keeps;
+        private final Queue<KeyValueStore<Bytes, byte[]>> stores =
+                new ArrayDeque<>(all.stream().map(Contributions::store).distinct().toList());
+        private final Queue<Bytes> batch = new ArrayDeque<>();
+
+        private @Nullable Bytes from;
+
+        Sweep(Predicate<Bytes> keeps) {
+            this.keeps = keeps;
+        }
+
+        boolean hasNext() {
+            while (batch.isEmpty() && !stores.isEmpty()) {
+                try (KeyValueIterator<Bytes, byte[]> entries = stores.element().range(from, null)) {
+                    while (batch.size() < BATCH_KEYS && entries.hasNext()) {
+                        batch.add(entries.next().key);
+                    }
+                }
+                if (batch.isEmpty()) {
+                    stores.remove();
+                    from = null;
+                }
+            }
+            return !batch.isEmpty();
+        }
+
+        /** Looks at one contribution, and returns false if there was none left. */
+        boolean next() {
+            if (!hasNext()) {
+                return false;
+            }
+            Bytes key = batch.remove();
+            from = Bytes.wrap(Arrays.copyOf(key.get(), key.get().length + 1));
+            if (!keeps.test(key)) {
+                stores.element().put(key, null);
+            }
+            return true;
+        }
+    }
+}
