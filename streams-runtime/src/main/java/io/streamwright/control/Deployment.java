@@ -65,7 +65,8 @@ public record Deployment(
                 one(entries, Entry.Mend.class),
                 one(entries, Entry.Mark.class).map(Entry.Mark::mark),
                 all(entries, Entry.TopicId.class).collect(Collectors.toMap(Entry.TopicId::topic, Entry.TopicId::id)),
- all(entries, Entry.Consumed.class).collect(Collectors.toMap(Entry.Consumed::topic, Entry.Consumed::id)));
+                all(entries, Entry.Consumed.class)
+                        .collect(Collectors.toMap(Entry.Consumed::topic, Entry.Consumed::id)));
     }
 
     private static <E extends Entry> Stream<E> all(Collection<Entry> entries, Class<E> kind) {
@@ -114,11 +115,13 @@ public record Deployment(
     }
 
     public Deployment withTopics(RecordedTopics next) {
-        return new Deployment(state, Optional.of(next), outputs, outputTopics, corrections, mend, mark, topicIds, consumed);
+        return new Deployment(
+                state, Optional.of(next), outputs, outputTopics, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withOutputs(Map<String, TableOutput> next) {
-        return new Deployment(state, topics, Optional.of(next), outputTopics, corrections, mend, mark, topicIds, consumed);
+        return new Deployment(
+                state, topics, Optional.of(next), outputTopics, corrections, mend, mark, topicIds, consumed);
     }
 
     public Deployment withOutputTopics(Map<String, OutputTopic> next) {
@@ -130,7 +133,8 @@ public record Deployment(
     }
 
     public Deployment withMend(Entry.Mend next) {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.of(next), mark, topicIds, consumed);
+        return new Deployment(
+                state, topics, outputs, outputTopics, corrections, Optional.of(next), mark, topicIds, consumed);
     }
 
     public Deployment withFill(RecordedFill fill) {
@@ -172,7 +176,8 @@ public record Deployment(
             return this;
         }
         return withOutputTopics(Maps.transformEntries(
-                        outputTopics, (name, topic) -> name.equals(output) ? topic.withResend(Optional.empty()) : topic))
+                        outputTopics,
+                        (name, topic) -> name.equals(output) ? topic.withResend(Optional.empty()) : topic))
                 .withOutdatedOutputs(hasFailed ? Set.of(output) : Set.of());
     }
 
@@ -204,16 +209,26 @@ public record Deployment(
     }
 
     public Deployment withoutMend() {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, Optional.empty(), mark, topicIds, consumed);
+        return new Deployment(
+                state, topics, outputs, outputTopics, corrections, Optional.empty(), mark, topicIds, consumed);
     }
 
     public Deployment marked(RepairMark next, RecordedTopics all) {
         return new Deployment(
-                state, Optional.of(all), outputs, outputTopics, corrections, mend, Optional.of(next), topicIds, consumed);
+                state,
+                Optional.of(all),
+                outputs,
+                outputTopics,
+                corrections,
+                mend,
+                Optional.of(next),
+                topicIds,
+                consumed);
     }
 
     public Deployment unmarked() {
-        return new Deployment(state, topics, outputs, outputTopics, corrections, mend, Optional.empty(), topicIds, consumed);
+        return new Deployment(
+                state, topics, outputs, outputTopics, corrections, mend, Optional.empty(), topicIds, consumed);
     }
 
     public Deployment withConsumed(Map<String, String> next) {

@@ -202,6 +202,9 @@ public final class OlderEntries {
 
     private static OutputTopic outputTopic(Fields line) {
         return new OutputTopic(
-                line.text(0), line.flag(1), Optional.of(line.textFrom(2)).filter(text -> !text.isEmpty()), Optional.empty());
+                line.text(0),
+                line.flag(1),
+                Optional.of(line.textFrom(2)).filter(text -> !text.isEmpty()),
+                Optional.empty());
     }
 }

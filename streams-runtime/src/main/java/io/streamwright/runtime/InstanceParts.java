@@ -15,7 +15,13 @@ import java.util.Optional;
 
 /** What an {@link InstanceStart} has built, stage by stage. A step takes the stages that must precede it as its arguments. */
 record InstanceParts(
-        Verified verified, Joined joined, Engine engine, Standbys standbys, WorkerPool workers, Followers followers, ConsumedInputs consumed) {
+        Verified verified,
+        Joined joined,
+        Engine engine,
+        Standbys standbys,
+        WorkerPool workers,
+        Followers followers,
+        ConsumedInputs consumed) {
 
     /** Lets the tasks learn of new replays. */
     void pollReplays() {

@@ -11,6 +11,7 @@ import io.streamwright.change.input.LiveReaders;
 import io.streamwright.change.shadow.OriginalOffsets;
 import io.streamwright.change.shadow.ShadowStart;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.GroupMembership;
 import io.streamwright.log.client.LogAdmin;
@@ -26,7 +27,6 @@ import io.streamwright.runtime.disk.ReplacedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
-import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.runtime.offsets.ConsumedInputs;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.orders.InstanceOrders;
@@ -251,9 +251,11 @@ final class InstanceStart {
     private ConsumedInputs recordConsumedInputs(Verified verified) {
         var consumed = new ConsumedInputs(
                 verified.definitions().offsetHistory(),
-                topic -> ConsumedInputs.leavesNoTrace(topic, services.topology(), verified.layout().current()),
+                topic -> ConsumedInputs.leavesNoTrace(
+                        topic, services.topology(), verified.layout().current()),
                 verified.deployment().image().deployment().consumed(),
-                new DeploymentWriter(new DeploymentTopic(log.forBookkeeping(), settings.applicationId()), services.clock()),
+                new DeploymentWriter(
+                        new DeploymentTopic(log.forBookkeeping(), settings.applicationId()), services.clock()),
                 config.topicSettings(),
                 threads.background());
         cleanup.add(consumed::close);
@@ -360,7 +362,8 @@ final class InstanceStart {
                                 ? ApplicationRole.shadowOf(config.getString(StreamsConfig.SHADOW_OF_CONFIG))
                                 : ApplicationRole.PRODUCTION);
         requests.start(verified.deployment().image(), untracedLoops(verified));
-        verified.mends().followResends(verified.deployment().resends()); // that image is from before this start's record
+        verified.mends()
+                .followResends(verified.deployment().resends()); // that image is from before this start's record
         return new Followers(requests, original);
     }
 

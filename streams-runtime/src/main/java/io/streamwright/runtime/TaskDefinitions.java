@@ -22,8 +22,8 @@ import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.NoteTopics;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
-import io.streamwright.store.RowEdits;
 import io.streamwright.store.NoteStores;
+import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
@@ -112,7 +112,8 @@ final class TaskDefinitions {
                 layout,
                 Suppliers.memoize(() -> settings.task().newHandlers().get().maySkip())::get));
         if (!config.getBoolean(StreamsConfig.DSL_PURE_FUNCTIONS_CONFIG)) {
-            usable.putAll(topics.open(NoteStores.Kind.CONTRIBUTIONS, TaskContributions.ownersIn(topology), layout, () -> true));
+            usable.putAll(topics.open(
+                    NoteStores.Kind.CONTRIBUTIONS, TaskContributions.ownersIn(topology), layout, () -> true));
         }
         noteStores = Map.copyOf(usable);
     }

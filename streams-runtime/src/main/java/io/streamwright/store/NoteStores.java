@@ -56,7 +56,9 @@ public final class NoteStores {
         int start = applicationId.length() + 1;
         return Stream.of(Kind.values())
                 .map(kind -> kind.suffix + CHANGELOG)
-                .filter(suffix -> topic.startsWith(applicationId + "-") && topic.endsWith(suffix) && start < topic.length() - suffix.length())
+                .filter(suffix -> topic.startsWith(applicationId + "-")
+                        && topic.endsWith(suffix)
+                        && start < topic.length() - suffix.length())
                 .map(suffix -> topic.substring(start, topic.length() - suffix.length()))
                 .findAny();
     }

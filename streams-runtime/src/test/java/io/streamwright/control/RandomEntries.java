@@ -39,7 +39,10 @@ public final class RandomEntries {
             case 2 -> new Entry.Topics(topics());
             case 3 -> new Entry.Mark(new RepairMark(oneOf(List.of(RepairMark.Command.values())), number()));
             case 4 -> new Entry.Inherited(maybe(this::topicId), flag());
-            case 5 -> flag() ? new Entry.TopicId(name(), new Uuid(number(), number())) : new Entry.Consumed(name(), topicId());
+            case 5 ->
+                flag()
+                        ? new Entry.TopicId(name(), new Uuid(number(), number()))
+                        : new Entry.Consumed(name(), topicId());
             case 6 -> new Entry.Gaps(new StateGaps(names(), names()));
             case 7 -> new Entry.Pause(oneOf(List.of(Requests.Stage.values())), number());
             case 8 -> new Entry.Drain(random.nextLong(), offsets(), names(), maybe(this::cut));
@@ -63,8 +66,11 @@ public final class RandomEntries {
                         flag())));
             case 15 -> new Entry.Corrections(number(), some(this::correction), name(), names());
             case 16 ->
-                new Entry.OutputTopics(
-                        byName(() -> new OutputTopic(topicId(), flag(), maybe(() -> name() + " " + name()), maybe(() -> new Entry.Mend(number(), count(), Entry.Mend.Stage.SEND, name(), number())))));
+                new Entry.OutputTopics(byName(() -> new OutputTopic(
+                        topicId(),
+                        flag(),
+                        maybe(() -> name() + " " + name()),
+                        maybe(() -> new Entry.Mend(number(), count(), Entry.Mend.Stage.SEND, name(), number())))));
             case 17 -> new Entry.Mend(number(), count(), oneOf(List.of(Entry.Mend.Stage.values())), name(), number());
             default -> new Entry.Noted(Keys.HISTORY_PREFIX + random.nextLong(), event());
         };

@@ -90,8 +90,8 @@ class ClockAheadTest {
                         (left, right) -> left + "+" + right,
                         JoinWindows.ofTimeDifferenceWithNoGrace(ofMinutes(1)))
                 .selectKey((key, value) -> key + value)),
-        VERSIONED_TABLE(in -> in.toTable(Materialized.<String, String>as(
-                        Stores.persistentVersionedKeyValueStore("rows", ofMinutes(1))))
+        VERSIONED_TABLE(in -> in.toTable(
+                        Materialized.<String, String>as(Stores.persistentVersionedKeyValueStore("rows", ofMinutes(1))))
                 .toStream()
                 .selectKey((key, value) -> key + value));
 
@@ -153,7 +153,10 @@ class ClockAheadTest {
     void partitionHasOnlyTheDeviceThatIsAhead_idlePartitionsDoNotFollowIt() throws InterruptedException {
         String id = create(2);
         var builder = new StreamsBuilder();
-        Shape.WINDOWS.results.apply(builder.<String, String>stream(id + "-in").repartition()).to(id + "-out");
+        Shape.WINDOWS
+                .results
+                .apply(builder.<String, String>stream(id + "-in").repartition())
+                .to(id + "-out");
         try (StreamsApp app = withoutState(builder.build(), id)) {
             harness.write(
                     id + "-in",
@@ -185,7 +188,10 @@ class ClockAheadTest {
         write(id, "device", 10, 100, this::punctual);
         write("other", "device", 0, 100, this::punctual);
         var builder = new StreamsBuilder();
-        Shape.WINDOWS.results.apply(builder.stream(List.of(id + "-in", "other-in"))).to(id + "-out");
+        Shape.WINDOWS
+                .results
+                .apply(builder.stream(List.of(id + "-in", "other-in")))
+                .to(id + "-out");
 
         run(builder.build(), id);
 
@@ -251,10 +257,7 @@ class ClockAheadTest {
     private static String keyIn(int partition) {
         return IntStream.iterate(0, n -> n + 1)
                 .mapToObj(n -> "key" + n)
-                .filter(key -> Utils.toPositive(
-                                        Utils.murmur2(key.getBytes(UTF_8)))
-                                % 2
-                        == partition)
+                .filter(key -> Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 2 == partition)
                 .findFirst()
                 .orElseThrow();
     }

@@ -48,7 +48,9 @@ class OwnTopicWatermarkTest {
     @ValueSource(strings = {"once", "twice", "then repartition"})
     void backlogPassesTheTopic_isCountedWhole(String way) throws InterruptedException {
         harness.createTopic("again", 5);
-        builder.<String, String>stream(orders.in()).selectKey((_, customer) -> customer).to("by-customer");
+        builder.<String, String>stream(orders.in())
+                .selectKey((_, customer) -> customer)
+                .to("by-customer");
         KStream<String, String> read = builder.stream("by-customer");
         if (way.equals("twice")) {
             read.selectKey((customer, _) -> customer + "'").to("again");
@@ -67,10 +69,11 @@ class OwnTopicWatermarkTest {
     @ParameterizedTest
     @ValueSource(longs = {-10, 10})
     void extractorGivesOtherTimestamps_windowsCloseByThose(long shiftHours) throws InterruptedException {
-        builder.<String, String>stream(orders.in()).selectKey((_, customer) -> customer).to("by-customer");
+        builder.<String, String>stream(orders.in())
+                .selectKey((_, customer) -> customer)
+                .to("by-customer");
         countFinalHours(builder.stream(
-                "by-customer",
-                Consumed.with((record, _) -> record.timestamp() + shiftHours * Orders.HOUR.toMillis())));
+                "by-customer", Consumed.with((record, _) -> record.timestamp() + shiftHours * Orders.HOUR.toMillis())));
         try (StreamsApp app = harness.app(builder.build(), orders.settings("watermark.idle.ms", "0"))) {
             app.start();
             for (int hour = 0; hour < 3; hour++) {

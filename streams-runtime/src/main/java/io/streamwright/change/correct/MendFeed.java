@@ -123,8 +123,8 @@ public final class MendFeed {
     /** Takes the requests for the rows that outputs lack, and returns whether they have changed. The caller then wakes the workers. */
     public synchronized boolean followResends(Map<String, Entry.Mend> requests) {
         Map<String, Step> before = resends;
-        Map<String, Step> next = Map.copyOf(Maps.transformEntries(
-                Maps.filterKeys(requests, paths::containsKey), (output, request) -> {
+        Map<String, Step> next =
+                Map.copyOf(Maps.transformEntries(Maps.filterKeys(requests, paths::containsKey), (output, request) -> {
                     Step known = before.get(output);
                     return known != null && known.request.equals(request) ? known : stepFor(request);
                 }));
@@ -184,7 +184,10 @@ public final class MendFeed {
                 if (hasFailed) {
                     LOG.warn("{}", topic.read().deployment().warningAbout(output));
                 } else {
-                    LOG.info("application {} has sent the rows of its table to output {}", topic.applicationId(), output);
+                    LOG.info(
+                            "application {} has sent the rows of its table to output {}",
+                            topic.applicationId(),
+                            output);
                 }
                 followResends(Maps.filterValues(
                         Maps.transformValues(resends, Step::request), request -> !request.equals(resend.request)));

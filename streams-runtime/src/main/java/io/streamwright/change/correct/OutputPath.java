@@ -99,12 +99,19 @@ public record OutputPath(
                             ? Optional.of(Obstacle.ROUTED)
                             : ofTopic.or(() -> obstacleBefore(
                                     sink.parents().equals(List.of(stream.node())), stream, tables, topology)),
-                    ofTopic.or(() ->
-                            obstacleBefore(!steps(stream, sink, ROW_METHODS, topology).isEmpty(), stream, tables, topology)),
+                    ofTopic.or(() -> obstacleBefore(
+                            !steps(stream, sink, ROW_METHODS, topology).isEmpty(), stream, tables, topology)),
                     ofTopic.filter(obstacle -> obstacle != Obstacle.READ).isEmpty()
-                            && obstacleBefore(!steps(stream, sink, STATELESS_METHODS, topology).isEmpty(), stream, tables, topology)
+                            && obstacleBefore(
+                                            !steps(stream, sink, STATELESS_METHODS, topology)
+                                                    .isEmpty(),
+                                            stream,
+                                            tables,
+                                            topology)
                                     .isEmpty(),
-                    mirrorOf(name, stream, topology).filter(_ -> obstacleBefore(true, stream, tables, topology).isEmpty()));
+                    mirrorOf(name, stream, topology)
+                            .filter(_ -> obstacleBefore(true, stream, tables, topology)
+                                    .isEmpty()));
         });
     }
 
@@ -130,7 +137,9 @@ public record OutputPath(
             }
         }
         return topology.sinks().stream()
-                .filter(sink -> reached.contains(sink.name()) && !(sink.topic().filter(TopicRef::internal).isPresent() && SinkTopic.isSharedWriter(sink.name())))
+                .filter(sink -> reached.contains(sink.name())
+                        && !(sink.topic().filter(TopicRef::internal).isPresent()
+                                && SinkTopic.isSharedWriter(sink.name())))
                 .filter(sink -> sink.topic()
                         .map(topic -> !topic.internal() || topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX))
                         .orElse(true))
@@ -205,7 +214,8 @@ public record OutputPath(
     }
 
     /** Returns the nodes from behind a stream up to its sink; none unless they form one line of some methods. */
-    private static List<String> steps(TableOperator stream, TopologyNode sink, Set<String> methods, Blueprint topology) {
+    private static List<String> steps(
+            TableOperator stream, TopologyNode sink, Set<String> methods, Blueprint topology) {
         List<String> steps = new ArrayList<>(List.of(sink.name()));
         for (List<String> parents = sink.parents(); !parents.equals(List.of(stream.node())); ) {
             if (parents.size() != 1 || !isOneOf(methods, parents.getFirst(), topology)) {
@@ -230,7 +240,11 @@ public record OutputPath(
 
     /** Returns the nodes that a row passes from behind the stream up to the sink, if the output {@link #takesRows}. */
     List<String> rowSteps(Blueprint topology) {
-        return steps(streams.getFirst(), Iterables.getOnlyElement(topology.nodes(Set.of(sink))), STATELESS_METHODS, topology);
+        return steps(
+                streams.getFirst(),
+                Iterables.getOnlyElement(topology.nodes(Set.of(sink))),
+                STATELESS_METHODS,
+                topology);
     }
 
     /** Returns whether its keys are those of an aggregation that drops old windows. */

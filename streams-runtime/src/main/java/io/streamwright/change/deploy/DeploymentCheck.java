@@ -317,7 +317,15 @@ public final class DeploymentCheck {
                 corrections.paths(),
                 path -> OutputCheck.obstacleToMending(path.getKey(), path.getValue(), declared.accepted())
                         .isEmpty());
-        return new MendFeed(topology, Maps.filterValues(corrections.paths(), OutputPath::takesRows), served.keySet(), tasks, fills, writer, orders, background);
+        return new MendFeed(
+                topology,
+                Maps.filterValues(corrections.paths(), OutputPath::takesRows),
+                served.keySet(),
+                tasks,
+                fills,
+                writer,
+                orders,
+                background);
     }
 
     private void follow(Optional<RecordedFill> next) {

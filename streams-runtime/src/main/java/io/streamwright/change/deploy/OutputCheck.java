@@ -122,7 +122,8 @@ final class OutputCheck {
                 outdate(name);
             }
             outputs.put(
-                    name, now.with(true, former.filter(TableOutput::isOutdated).isPresent() && !emptied.contains(name)));
+                    name,
+                    now.with(true, former.filter(TableOutput::isOutdated).isPresent() && !emptied.contains(name)));
         });
         // Tasks that had begun must wait for a new fill.
         boolean goesOn = corrections.equals(owed.all()) && fill.id() == Fill.NONE.id();
@@ -130,8 +131,10 @@ final class OutputCheck {
         if (tables.all().isEmpty() && outputs.isEmpty()) {
             return corrected;
         }
-        Deployment result =
-                corrected.withOutputs(outputs).withOutputTopics(Maps.transformEntries(topics, this::withResend)).withOutdatedOutputs(outdated);
+        Deployment result = corrected
+                .withOutputs(outputs)
+                .withOutputTopics(Maps.transformEntries(topics, this::withResend))
+                .withOutdatedOutputs(outdated);
         result.outputsToMend().forEach(name -> report.warning(result.warningAbout(name)));
         return result;
     }
@@ -187,7 +190,11 @@ final class OutputCheck {
     /** A topic that was deleted has lost its rows. */
     private void checkTopic(String name, OutputPath path) {
         OutputTopic former = before.outputTopics().get(name);
-        if (former != null && !former.id().isEmpty() && !former.id().equals(facts.idOf(name)) && hasRows(path) && !resend(name, path)) {
+        if (former != null
+                && !former.id().isEmpty()
+                && !former.id().equals(facts.idOf(name))
+                && hasRows(path)
+                && !resend(name, path)) {
             outdate(name);
         }
     }

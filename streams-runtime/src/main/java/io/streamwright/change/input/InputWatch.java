@@ -119,11 +119,7 @@ public final class InputWatch implements GapChecks {
 
     /** Takes a supplier of the present readers, since a pattern can match further topics. */
     public InputWatch(
-            Supplier<LiveReaders> readers,
-            EngineLog log,
-            Clock clock,
-            Executor background,
-            Listener listener) {
+            Supplier<LiveReaders> readers, EngineLog log, Clock clock, Executor background, Listener listener) {
         this.readers = readers;
         this.log = log;
         this.clock = clock;

@@ -58,8 +58,9 @@ public final class LiveReaders {
             var state = new RetainedInput.State(gap.ageMs(), input -> keysIn(input, log));
             return new RetainedInput(lookups, gap.partition(), gap.offset())
                     .lossesAtGap(gap, readers, inputsOfTables.contains(topic), state).stream()
-                    .map(loss -> loss.provenIf(loss.isProven() && tableOf(topic).noneMatch(this::mayHaveOwnRows)))
-                    .toList();
+                            .map(loss -> loss.provenIf(
+                                    loss.isProven() && tableOf(topic).noneMatch(this::mayHaveOwnRows)))
+                            .toList();
         }
         Set<String> affected = readers.storesOn(topic, InputUse.values());
         if (affected.size() <= 1) {
@@ -72,14 +73,19 @@ public final class LiveReaders {
 
     private Stream<String> tableOf(String input) {
         return readers.tablesKeyedBy(input, recorded).stream()
-                .filter(name ->
-                        topology.tables().ofStore(name).filter(table -> !table.isDerived()).isPresent());
+                .filter(name -> topology.tables()
+                        .ofStore(name)
+                        .filter(table -> !table.isDerived())
+                        .isPresent());
     }
 
     /** A processor may have written rows that the input never had. */
     private boolean mayHaveOwnRows(String store) {
-        return topology.nodes(Objects.requireNonNull(topology.stores().get(store)).processors()).stream()
-                .anyMatch(node -> node instanceof ProcessorNode processor && !processor.work().isBuiltIn());
+        return topology
+                .nodes(Objects.requireNonNull(topology.stores().get(store)).processors())
+                .stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor
+                        && !processor.work().isBuiltIn());
     }
 
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */

@@ -50,7 +50,9 @@ final class ContributionFormat {
 
     /** The bytes of a long are also those of a double. */
     private static int boxedType(Object data) {
-        return Primitives.isWrapperType(data.getClass()) ? data.getClass().getName().hashCode() : 0;
+        return Primitives.isWrapperType(data.getClass())
+                ? data.getClass().getName().hashCode()
+                : 0;
     }
 
     /** Reads a contribution that is not {@link #NOTHING}; empty if it has other serdes. Throws what the user's serdes throw. */
@@ -64,7 +66,8 @@ final class ContributionFormat {
         return group == null || value == null
                 ? Optional.empty()
                 : Optional.of(new Selected(group, value))
-                        .filter(added -> in.getInt(0) == run || content(write(added)).equals(content(stored)));
+                        .filter(added ->
+                                in.getInt(0) == run || content(write(added)).equals(content(stored)));
     }
 
     /** Returns the part that is equal for equal contributions. */

@@ -181,7 +181,8 @@ final class Contributions {
                                     .valueGiven(
                                             context,
                                             requireNonNull(update.key()),
-                                            Collections.singletonMap(store, changeIn(update).newValue()),
+                                            Collections.singletonMap(
+                                                    store, changeIn(update).newValue()),
                                             update.timestamp())
                             == null))
                     .orElse(false);
@@ -231,7 +232,8 @@ final class Contributions {
             Record<@Nullable Object, @Nullable Object> exact =
                     stored.map(content -> retracting(content.array(), update)).orElse(update);
             long parts = nodes.forwardedBy(grouping.sender());
-            if (nodes.skipsIn(() -> process.accept(differ ? onlyTo(ends, exact) : exact)).isEmpty()
+            if (nodes.skipsIn(() -> process.accept(differ ? onlyTo(ends, exact) : exact))
+                            .isEmpty()
                     && nodes.forwardedBy(grouping.sender()) == parts) {
                 ends.forEach(target -> store().put(target.keyOf(row.id), row.rowRemains ? NOTHING : null));
             }
@@ -250,9 +252,11 @@ final class Contributions {
 
     private Record<@Nullable Object, @Nullable Object> onlyTo(
             Collection<Target> ends, Record<@Nullable Object, @Nullable Object> update) {
-        var route = plan.headerTo(UpdatePaths.storesOf(ends.stream().map(Target::aggregation).toList()));
-        return update.withHeaders(
-                new RecordHeaders(update.headers().toArray()).remove(route.key()).add(route));
+        var route = plan.headerTo(
+                UpdatePaths.storesOf(ends.stream().map(Target::aggregation).toList()));
+        return update.withHeaders(new RecordHeaders(update.headers().toArray())
+                .remove(route.key())
+                .add(route));
     }
 
     /** Takes one of the records that the selector has made of a row. */
@@ -316,7 +320,8 @@ final class Contributions {
         } finally {
             sending = null;
         }
-        failure.ifPresentOrElse(this::logOnce, () -> unknown.forEach(target -> store().put(target.keyOf(row.id), added(row))));
+        failure.ifPresentOrElse(
+                this::logOnce, () -> unknown.forEach(target -> store().put(target.keyOf(row.id), added(row))));
     }
 
     /** An outage still fails the transaction. Any other failure only leaves a contribution unknown. */

@@ -82,8 +82,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private TaskContributions(TaskAccess task, EditMarks edits) {
         this.task = task;
         this.turns = new InputTurns(task.queues());
-        this.markPrefix = PREFIX
-                + Hashing.murmur3_128().hashString(DeploymentCodec.encode(edits, EditMarks.class), UTF_8) + "/";
+        this.markPrefix =
+                PREFIX + Hashing.murmur3_128().hashString(DeploymentCodec.encode(edits, EditMarks.class), UTF_8) + "/";
     }
 
     /** Returns the stores beside which contributions are kept. Those of windows would have to expire with them, and are left out. */
@@ -133,7 +133,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         Predicate<TopicPartition> isMarked = input -> committed.get(markOf(input)) != OffsetValues.NONE;
         areValid = task.queues().stream().anyMatch(queue -> isMarked.test(queue.partition()))
                 && task.queues().stream()
-                        .allMatch(queue -> isMarked.test(queue.partition()) || queue.partitionTime() == TaskTime.UNKNOWN);
+                        .allMatch(
+                                queue -> isMarked.test(queue.partition()) || queue.partitionTime() == TaskTime.UNKNOWN);
         isLearnt = areValid && committed.get(LEARNT) == fingerprint();
         scanIndex = isResuming() ? (int) committed.get(SCAN, 0) : 0;
         scan = null;
@@ -237,9 +238,12 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         Grouping grouping = contributions.grouping;
         List<Object> keys = new ArrayList<>(1);
         // A key that cannot be read gets no update either.
-        var _ = task.nodes().attempt(grouping.sender(), () -> keys.add(listed.key().read()));
+        var _ = task.nodes()
+                .attempt(grouping.sender(), () -> keys.add(listed.key().read()));
         keys.forEach(key -> contributions.learn(
-                key, () -> rowsOf(grouping).find(key), skipped.apply(grouping.sender()).orElse(null)));
+                key,
+                () -> rowsOf(grouping).find(key),
+                skipped.apply(grouping.sender()).orElse(null)));
     }
 
     private TableRows.Reader rowsOf(Grouping grouping) {
@@ -295,8 +299,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     /** One pass over the stored contributions, which deletes those that it should not keep. It keeps no iterator open. */
     private final class Sweep {
         private final Predicate<Bytes> keeps;
-        private final Queue<KeyValueStore<Bytes, byte[]>> stores =
-                new ArrayDeque<>(all.stream().map(Contributions::store).distinct().toList());
+        private final Queue<KeyValueStore<Bytes, byte[]>> stores = new ArrayDeque<>(
+                all.stream().map(Contributions::store).distinct().toList());
         private final Queue<Bytes> batch = new ArrayDeque<>();
 
         private @Nullable Bytes from;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.topic.DeploymentWriter;
 import io.streamwright.log.client.LogErrors;
-import io.streamwright.assign.TaskLayout;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
@@ -69,7 +69,8 @@ public final class ConsumedInputs {
     /** Returns whether a topic is one of the user's, and is read by tasks that write no internal topic. */
     public static boolean leavesNoTrace(String topic, Blueprint topology, TaskLayout layout) {
         Predicate<SubTopology> writesNone = part -> part.sinks().stream()
-                        .noneMatch(sink -> sink.topic().filter(TopicRef::internal).isPresent())
+                        .noneMatch(
+                                sink -> sink.topic().filter(TopicRef::internal).isPresent())
                 && part.stores().stream()
                         .map(store -> requireNonNull(topology.stores().get(store)))
                         .allMatch(store -> store.changelog().isEmpty()
@@ -118,7 +119,10 @@ public final class ConsumedInputs {
     }
 
     private static Map<String, String> union(Map<String, String> earlier, Map<String, String> later) {
-        return ImmutableMap.<String, String>builder().putAll(earlier).putAll(later).buildKeepingLast();
+        return ImmutableMap.<String, String>builder()
+                .putAll(earlier)
+                .putAll(later)
+                .buildKeepingLast();
     }
 
     /** Waits a short time for the last inputs to be recorded. */
@@ -131,7 +135,10 @@ public final class ConsumedInputs {
         last.copy()
                 .orTimeout(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
-                    LOG.info("the next start records the inputs {}: {}", unsettled().keySet(), failure.toString());
+                    LOG.info(
+                            "the next start records the inputs {}: {}",
+                            unsettled().keySet(),
+                            failure.toString());
                     return null;
                 })
                 .join();

@@ -1,12 +1,11 @@
 package io.streamwright.runtime.offsets;
 
 import static io.streamwright.log.client.PartitionLookups.all;
-
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import io.streamwright.control.topic.DeploymentTopic;
 import com.google.common.collect.Sets;
+import io.streamwright.control.topic.DeploymentTopic;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.CommittedScan;
@@ -81,7 +80,8 @@ public record ExpiredOffsetsCheck(EngineLog log, String groupId, OffsetHistory h
         Set<String> lost = new HashSet<>(Maps.filterEntries(
                         consumed,
                         topic -> ids.containsKey(topic.getKey())
-                                && history.isSameTopic(topic.getKey(), topic.getValue(), requireNonNull(ids.get(topic.getKey()))))
+                                && history.isSameTopic(
+                                        topic.getKey(), topic.getValue(), requireNonNull(ids.get(topic.getKey()))))
                 .keySet());
         committed.keySet().forEach(input -> lost.remove(input.topic()));
         requireEmpty(Sets.filter(inputs, input -> lost.contains(input.topic())));

@@ -26,7 +26,8 @@ public record NoteTopics(TopicCreation creation, String applicationId, Map<Strin
      * Returns the partition count of each changelog of a kind that the tasks can use, by its store. One that exists is used even if it
      * would not be created, since it may have notes of earlier runs.
      */
-    public Map<String, Integer> open(NoteStores.Kind kind, Set<String> owners, TaskLayout layout, BooleanSupplier creates) {
+    public Map<String, Integer> open(
+            NoteStores.Kind kind, Set<String> owners, TaskLayout layout, BooleanSupplier creates) {
         Map<String, Integer> usable = new HashMap<>();
         LogAdmin topics = creation.topics();
         Set<String> existing = owners.isEmpty() ? Set.of() : topics.names();
@@ -63,7 +64,8 @@ public record NoteTopics(TopicCreation creation, String applicationId, Map<Strin
                 topic,
                 switch (kind) {
                     case SKIPS -> "whose update was skipped";
-                    case CONTRIBUTIONS -> "that it has not added, if a function before it changes or looks something up";
+                    case CONTRIBUTIONS ->
+                        "that it has not added, if a function before it changes or looks something up";
                 },
                 reason);
     }

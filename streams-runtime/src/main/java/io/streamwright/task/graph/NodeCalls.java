@@ -14,12 +14,12 @@ import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.SourceNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import io.streamwright.topology.SourceNode;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,7 +40,11 @@ public final class NodeCalls {
     private @Nullable Gates gates;
 
     /** Takes what gives the format of a source's {@code key} or {@code value}. */
-    NodeCalls(Map<String, GraphNode> nodes, TaskContext task, RecordFaults faults, BiFunction<String, SourceNode, InputFormat> inputFormats) {
+    NodeCalls(
+            Map<String, GraphNode> nodes,
+            TaskContext task,
+            RecordFaults faults,
+            BiFunction<String, SourceNode, InputFormat> inputFormats) {
         this.inputFormats = inputFormats;
         this.nodes = nodes;
         this.task = task;

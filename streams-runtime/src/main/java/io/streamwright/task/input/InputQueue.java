@@ -351,7 +351,8 @@ public final class InputQueue {
 
     private long placeInTime(long timestamp) {
         Iterable<LogRecord> queued = Iterables.concat(Iterables.transform(
-                fetched, batch -> batch.records.subList(batch.equals(firstBatch) ? nextInFirst : 0, batch.records.size())));
+                fetched,
+                batch -> batch.records.subList(batch.equals(firstBatch) ? nextInFirst : 0, batch.records.size())));
         return Objects.requireNonNull(ahead).placeInTime(timestamp, queued);
     }
 

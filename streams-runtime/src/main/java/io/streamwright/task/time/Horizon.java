@@ -64,7 +64,8 @@ final class Horizon {
             return timestamp;
         }
         long nowMs = Objects.requireNonNull(clock).nowMs();
-        // Then it has another origin, such as a wall-clock punctuation. Otherwise one absurd timestamp would stop those for good.
+        // Then it has another origin, such as a wall-clock punctuation. Otherwise one absurd timestamp would stop those
+        // for good.
         boolean isOfOtherOrigin = timestamp <= nowMs && nowMs < heldMs;
         return isOfOtherOrigin ? timestamp : reachedMs;
     }

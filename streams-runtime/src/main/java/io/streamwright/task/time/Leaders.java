@@ -22,7 +22,8 @@ record Leaders(Set<TopicPartition> ahead, long horizonMs) {
             return new Leaders(Set.of(), Long.MAX_VALUE);
         }
         // A reading takes a while, and the clocks of the instances differ.
-        long limitMs = LongMath.saturatedAdd(now.wallClockMs() + UpstreamMonitor.SLOW_INTERVAL_MS, settings.toleranceMs());
+        long limitMs =
+                LongMath.saturatedAdd(now.wallClockMs() + UpstreamMonitor.SLOW_INTERVAL_MS, settings.toleranceMs());
         long recentMs = Math.max(0, now.wallClockMs() - AheadRecords.RECENT_MS);
         long[] times = topic.sources().stream().mapToLong(now::partitionTimeMs).toArray();
         if (Arrays.stream(times).noneMatch(timeMs -> recentMs <= timeMs && timeMs <= limitMs)) {

@@ -44,7 +44,8 @@ public record TimeSettings(
      */
     public TimeSettings forDriver(boolean reordersRecords, long idle, boolean paces) {
         boolean enabled = watermarks && (reordersRecords || advancesWhenIdle());
-        return new TimeSettings(enabled, idle, idleAdvanceMs, -1, maxAheadMs, lateRecordsTopic, commitIntervalMs, paces);
+        return new TimeSettings(
+                enabled, idle, idleAdvanceMs, -1, maxAheadMs, lateRecordsTopic, commitIntervalMs, paces);
     }
 
     public boolean advancesWhenIdle() {

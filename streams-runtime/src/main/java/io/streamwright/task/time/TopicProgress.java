@@ -123,7 +123,8 @@ record TopicProgress(
         Set<TopicPartition> partitions = topic.isShared() ? Set.of() : topic.partitions();
         var leaders = Leaders.of(topic, layout.settings, now);
         long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
-        long earlierLeaderMs = highest(writers, writer -> leaders.timeMs(writer.spec, writer.earlier, delayMs, earlier));
+        long earlierLeaderMs =
+                highest(writers, writer -> leaders.timeMs(writer.spec, writer.earlier, delayMs, earlier));
         long timeMs = lowest(writers, writer -> writer.timeMs(earlierLeaderMs));
         boolean idle = writers.stream().allMatch(writer -> writer.idleAt != LIVE)
                 && now.hasReached(partitions, now, Reading.Position::offset);

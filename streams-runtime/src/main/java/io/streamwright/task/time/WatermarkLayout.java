@@ -124,7 +124,8 @@ final class WatermarkLayout {
         Set<TopicPartition> sources = sourcesOf(inputs);
         // In a shared topic, or without a watermark, each partition has its own time, and becomes idle alone.
         Set<TopicPartition> apart = inputs.stream()
-                .filter(input -> topics.containsKey(input.topic()) && (isShared(input.topic()) || !hasWatermark(input.topic())))
+                .filter(input ->
+                        topics.containsKey(input.topic()) && (isShared(input.topic()) || !hasWatermark(input.topic())))
                 .collect(Collectors.toSet());
         Set<Writer> fedByAll = all.stream()
                 .filter(writer -> writer.inputs.containsAll(apart)
@@ -132,7 +133,15 @@ final class WatermarkLayout {
                 .collect(Collectors.toSet());
         topics.put(
                 topic,
-                new Topic(partitionsByTopic.get(topic), all, inputs, sources, fedByAll, isOrdered, isShared, hasWatermark));
+                new Topic(
+                        partitionsByTopic.get(topic),
+                        all,
+                        inputs,
+                        sources,
+                        fedByAll,
+                        isOrdered,
+                        isShared,
+                        hasWatermark));
     }
 
     /** Returns the source partitions whose records can reach an input partition. */

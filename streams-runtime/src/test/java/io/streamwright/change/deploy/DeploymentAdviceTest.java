@@ -15,7 +15,6 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.TimeWindows;
-import io.streamwright.mend.OutputMend;
 import io.streamwright.migration.EarlierState;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;

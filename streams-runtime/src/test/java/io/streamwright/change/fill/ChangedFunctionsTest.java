@@ -178,8 +178,7 @@ final class ChangedFunctionsTest extends OutputsFixture {
         Map<String, Boolean> keys = new HashMap<>();
         app.committedRecords(ADDED)
                 .forEach(record -> keys.compute(
-                        HexFormat.of().formatHex(record.key()),
-                        (_, _) -> record.value() == null ? null : true));
+                        HexFormat.of().formatHex(record.key()), (_, _) -> record.value() == null ? null : true));
         return keys;
     }
 }

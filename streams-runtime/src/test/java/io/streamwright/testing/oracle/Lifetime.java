@@ -164,12 +164,11 @@ final class Lifetime implements AutoCloseable {
 
     /** Input from before a rescale has rows in their former partitions. The user leaves that risk to the questions of the commands. */
     private void acceptMisplacedRows() {
-        app.accept(
-                app.cluster().topics().names().stream()
-                        .filter(topic -> !topic.startsWith(app.id() + "-"))
-                        .sorted()
-                        .map(topic -> "misplaced:" + topic)
-                        .toList());
+        app.accept(app.cluster().topics().names().stream()
+                .filter(topic -> !topic.startsWith(app.id() + "-"))
+                .sorted()
+                .map(topic -> "misplaced:" + topic)
+                .toList());
     }
 
     private boolean deploy(Step step) {

@@ -544,7 +544,9 @@ final class TableApplication implements Application {
             changeInput(step + "-unread");
             changeInput(step + "-replacing");
             // Otherwise a table that has missed a deletion stops the application.
-            app.accept(bases.topics().stream().map(topic -> "partial-input:" + topic).toList());
+            app.accept(bases.topics().stream()
+                    .map(topic -> "partial-input:" + topic)
+                    .toList());
         }
         bases.clean(step.dice(), losesUnread);
     }

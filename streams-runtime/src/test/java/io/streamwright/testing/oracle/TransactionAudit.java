@@ -10,8 +10,8 @@ import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
-import io.streamwright.store.RowEdits;
 import io.streamwright.store.NoteStores;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.Task;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.OffsetValues;
@@ -108,7 +108,10 @@ final class TransactionAudit {
     private boolean hasStoreBeside(TaskSpec task, TopicPartition changelog) {
         return changelog.partition() == task.id().partition()
                 && task.subTopology().stores().stream()
-                        .flatMap(store -> Stream.of(RowEdits.storeOf(store), NoteStores.Kind.SKIPS.storeOf(store), NoteStores.Kind.CONTRIBUTIONS.storeOf(store)))
+                        .flatMap(store -> Stream.of(
+                                RowEdits.storeOf(store),
+                                NoteStores.Kind.SKIPS.storeOf(store),
+                                NoteStores.Kind.CONTRIBUTIONS.storeOf(store)))
                         .anyMatch(store -> changelog.topic().equals(app.id() + "-" + store + "-changelog"));
     }
 
