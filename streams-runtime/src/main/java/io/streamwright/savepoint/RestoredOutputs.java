@@ -1,5 +1,6 @@
 package io.streamwright.savepoint;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hasher;
@@ -29,6 +30,11 @@ import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopicRef;
+import java.util.Collections;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +76,9 @@ final class RestoredOutputs implements AutoCloseable {
     /** The stores of tables, in each of the two states that has recorded its operators. */
     private final List<Set<String>> tableStores;
 
+    private final Set<String> subscriptionStores;
+    private final Supplier<Boolean> hasNoPendingRecord = Suppliers.memoize(this::findsNoPendingRecord);
+
     private final List<Correction> recorded = new ArrayList<>();
     private final List<Unwritten> unwritten = new ArrayList<>();
 
@@ -99,6 +108,11 @@ final class RestoredOutputs implements AutoCloseable {
                         .flatMap(table -> table.store().stream())
                         .collect(Collectors.toSet()))
                 .toList();
+        this.subscriptionStores = before.state().graph().stream()
+                .flatMap(graph -> graph.tables().stream())
+                .filter(table -> table.kind() == TableOperator.Kind.SUBSCRIPTIONS)
+                .flatMap(table -> table.store().stream())
+                .collect(Collectors.toSet());
         this.notes = new TopicPartition(StaleKey.topicOf(target.id()), 0);
     }
 
@@ -169,6 +183,11 @@ final class RestoredOutputs implements AutoCloseable {
     }
 
     private void compare(String name) {
+        if (subscriptionStores.contains(name)
+                && !describedOf(name).isEmpty()
+                && describedOf(name).values().stream().allMatch(this::isRenewedByItsJoin)) {
+            return; // the keys of the join's two tables say which results may differ
+        }
         StateDescription former = formerStores.get(name);
         StateDescription saved =
                 savedStores.containsKey(name) ? savedStores.get(name).copied(plan::newName) : former;
@@ -204,7 +223,7 @@ final class RestoredOutputs implements AutoCloseable {
         Map<String, TableOutput> own = describedOf(name);
 
         Set<String> correctable =
-                Maps.filterValues(own, output -> output.obstacle().isEmpty()).keySet();
+                Maps.filterValues(own, output -> output.obstacle().isEmpty() || isRenewedByItsJoin(output)).keySet();
         uncorrected.addAll(Sets.difference(own.keySet(), correctable));
         if (own.isEmpty() && !savedStores.containsKey(name)) {
             uncorrected.addAll(outputsOf(name));
@@ -215,6 +234,25 @@ final class RestoredOutputs implements AutoCloseable {
         if (former != null && !former.hasOwnChangelog() && plan.inventory.mark().isEmpty()) {
             askAboutUnknownRows(name, Sets.filter(correctable, this::needsFormerRows), files);
         }
+    }
+
+    /** The next start decides whether the join can do so. A record that it had not processed may have been the one to delete a result. */
+    private boolean isRenewedByItsJoin(TableOutput output) {
+        return output.obstacle().equals(Optional.of(Obstacle.NO_STORE))
+                && !Collections.disjoint(output.stores(), subscriptionStores)
+                && hasNoPendingRecord.get();
+    }
+
+    private boolean findsNoPendingRecord() {
+        Set<String> topics = before.state().graph().stream()
+                .flatMap(graph -> graph.writers().keySet().stream())
+                .filter(TopicRef::internal)
+                .map(topic -> topic.resolve(target.id()))
+                .collect(Collectors.toSet());
+        Map<TopicPartition, OffsetAndMetadata> committed = target.offsets();
+        return target.log().topics().endOffsets(target.partitionsOf(topics)).entrySet().stream()
+                .allMatch(end -> end.getValue()
+                        <= committed.getOrDefault(end.getKey(), new OffsetAndMetadata(0)).offset());
     }
 
     private boolean needsFormerRows(String output) {

@@ -62,7 +62,7 @@ final class PackageMap {
             migration     : . topology log rows assign control sink
             control.topic : . errors topology loop log assign control migration
             change.fill   : PUBLIC topology dsl loop log store transaction task task.input task.graph control
-            change.correct: PUBLIC change.fill topology loop log store assign task task.input task.graph task.rollback control control.topic
+            change.correct: PUBLIC change.fill topology dsl loop log store assign task task.input task.graph task.rollback control control.topic
             change.replay : PUBLIC topology dsl loop log store assign task task.input task.output task.rollback task.graph task.fault control change.fill change.input control.topic
             change.edit   : PUBLIC topology loop log store transaction task task.input task.graph task.rollback
             change.input  : topology log assign control loop store task.input control.topic

@@ -18,7 +18,11 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.migration.ReplayLedger;
+import io.streamwright.control.OperatorGraph;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
+import java.util.stream.Collectors;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -236,7 +240,7 @@ public final class InputCheck {
         return warnings;
     }
 
-    /** Asks if records from before a growth would reach stores, and returns warnings about those that are repartitioned first. */
+    /** Asks if records from before a growth would reach stores or tables, and returns warnings about those that a repartition gives only another order. */
     public List<String> checkGrown(Map<TopicPartition, Long> starts) {
         Set<String> warnings = new TreeSet<>();
         Set<String> moved = Inventory.topicsOf(starts.keySet());
@@ -252,12 +256,32 @@ public final class InputCheck {
                                     + ", which would not reach the tasks that have their keys now. Restore a savepoint from after the rescale, or start"
                                     + " behind the offsets " + grown.endOffsets()
                                     + ". If you add repartition() before the first stateful operator, and the order of a key's records does not matter");
+                } else if (reachesTable(topic)) {
+                    check.askAbout(
+                            Question.MISPLACED,
+                            topic,
+                            finding
+                                    + ", which may replace newer rows of its table. Restore a savepoint from after the rescale, or start behind the offsets "
+                                    + grown.endOffsets() + ". If no key has changed since");
                 } else {
                     warnings.add("WARNING: " + finding + ", which may be processed after newer records of their keys");
                 }
             }
         }
         return List.copyOf(warnings);
+    }
+
+    private boolean reachesTable(String input) {
+        return inventory.deployment().state().graph().stream().anyMatch(graph -> {
+            Set<String> reached = graph.nodes().stream()
+                    .filter(node -> node.kind() == OperatorGraph.Kind.SOURCE
+                            && node.topics().contains(TopicRef.external(input)))
+                    .flatMap(source -> graph.flow().from(source.name()).stream())
+                    .collect(Collectors.toSet());
+            return graph.tables().stream()
+                    .filter(table -> table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE)
+                    .anyMatch(table -> reached.contains(table.node()));
+        });
     }
 
     private boolean mayReachStore(String input) {

@@ -45,6 +45,7 @@ import java.util.stream.Stream;
  * @param obstacleToMending why it cannot be mended either
  * @param takesRows whether the tasks can send it the table's rows, which is all that an empty topic needs
  * @param mirror the node that takes the rows for a database, if that mirrors the table and nothing else keeps corrections from it
+ * @param join present if the results of a foreign-key join without a store can be corrected after a restore
  */
 public record OutputPath(
         List<TableOperator> streams,
@@ -54,7 +55,8 @@ public record OutputPath(
         Optional<Obstacle> obstacle,
         Optional<Obstacle> obstacleToMending,
         boolean takesRows,
-        Optional<String> mirror) {
+        Optional<String> mirror,
+        Optional<JoinRenewal> join) {
     /** The stream operators that keep the key and no state, so that they turn a table into a table. */
     private static final Set<String> ROW_METHODS = Set.of("mapValues", "filter", "filterNot", "peek");
 
@@ -87,11 +89,14 @@ public record OutputPath(
             TableOperator stream = own.getFirst();
             boolean hasPartitioner = sink.partitioner() != null
                     && sink.topic().filter(TopicRef::internal).isEmpty();
+            Optional<JoinRenewal> join = ofTopic.isEmpty() && sink.parents().equals(List.of(stream.node()))
+                    ? JoinRenewal.among(tables, topology, flow)
+                    : Optional.empty();
             return new OutputPath(
                     own,
                     sink.name(),
                     tables,
-                    tables.stream()
+                    join.isEmpty() && tables.stream()
                             .filter(OutputPath::isComputed)
                             .flatMap(table -> methodsOf(table.node(), topology))
                             .anyMatch(TableOutput::omitsKeys),
@@ -111,7 +116,8 @@ public record OutputPath(
                                     .isEmpty(),
                     mirrorOf(name, stream, topology)
                             .filter(_ -> obstacleBefore(true, stream, tables, topology)
-                                    .isEmpty()));
+                                    .isEmpty()),
+ join);
         });
     }
 

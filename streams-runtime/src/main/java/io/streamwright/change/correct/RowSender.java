@@ -22,6 +22,7 @@ import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
 import io.streamwright.topology.TableStore;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -45,7 +46,11 @@ final class RowSender implements AutoCloseable {
     private final Runnable failed;
     private final NodeContext context;
     private final TableOperator stream;
-    private final TableRows.Reader rows;
+    private final TaskAccess access;
+
+    /** Null behind a foreign-key join without a store. */
+    private final TableRows.@Nullable Reader reader;
+
     private final Set<String> stores;
 
     private boolean hasFailed;
@@ -62,7 +67,8 @@ final class RowSender implements AutoCloseable {
         this.failed = failed;
         this.context = nodes.openContext();
         this.stream = Iterables.getOnlyElement(path.streams());
-        this.rows = stream.rows().orElseThrow().open(context);
+        this.access = task;
+        this.reader = stream.rows().map(rows -> rows.open(context)).orElse(null);
         this.stores = path.stores();
     }
 
@@ -117,7 +123,9 @@ final class RowSender implements AutoCloseable {
     /** Handles a key as one unit of work. No update may be cached. */
     void correct(Part part, StaleKey stale) {
         runUnit(part, stale, key -> {
-            if (!isAsBefore(part, key, stale) && !leavesOutExpired(key)) {
+            if (path.join().isPresent()) {
+                path.join().get().renew(part.store(), key, timestampOf(stale), access);
+            } else if (!isAsBefore(part, key, stale) && !leavesOutExpired(key)) {
                 send(part, key, stale);
             }
         });
@@ -125,13 +133,18 @@ final class RowSender implements AutoCloseable {
 
     private void runUnit(Part part, StaleKey stale, Consumer<Object> work) {
         boolean isDone = nodes.runUnit(
-                stream.node(),
+                nodeOf(part),
                 List.of(output, Bytes.wrap(stale.key())),
                 new HeldResult(stale.key(), stale.key(), null, timestampOf(stale), stale.headers(), Optional.empty()),
                 () -> keyOf(part, stale).ifPresent(work));
         if (!isDone) {
             leaveOut("an exception handler has skipped some");
         }
+    }
+
+    /** Returns a node of this task, to which failures are ascribed. */
+    private String nodeOf(Part part) {
+        return path.join().map(join -> join.nodeFor(part.store())).orElse(stream.node());
     }
 
     private long timestampOf(StaleKey stale) {
@@ -159,7 +172,7 @@ final class RowSender implements AutoCloseable {
                 return key;
             }
         } catch (RuntimeException unreadable) {
-            nodes.classify(stream.node(), unreadable); // an outage of a schema registry says nothing about the key
+            nodes.classify(nodeOf(part), unreadable); // an outage of a schema registry says nothing about the key
             difference = Causes.message(unreadable);
         }
         leaveOut("the serde of store " + String.join(" or ", keyStores) + " does not suit some former keys of store "
@@ -182,7 +195,7 @@ final class RowSender implements AutoCloseable {
 
     private void send(Part part, Object key, StaleKey stale) {
         long timestamp = timestampOf(stale);
-        ValueAndTimestamp<Object> row = rows.find(key);
+        ValueAndTimestamp<Object> row = rows().find(key);
         if (row == null) {
             delete(key, verdictOn(part, key, stale), timestamp);
         } else if (part.correction().kind() != Correction.Kind.REPLACED
@@ -205,13 +218,13 @@ final class RowSender implements AutoCloseable {
     }
 
     private Verdict judge(Object key, List<FormerResults.Row> known) {
-        return former.judge(key, known, rows, failure -> nodes.classify(stream.node(), failure));
+        return former.judge(key, known, rows(), failure -> nodes.classify(stream.node(), failure));
     }
 
     /** A function that fails for the present rows has reached the handlers with their update, or will with the key's correction. */
     private boolean isKnownToExist(Object key) {
         try {
-            return rows.find(key) != null;
+            return rows().find(key) != null;
         } catch (RuntimeException failure) {
             nodes.classify(stream.node(), failure);
             return false;
@@ -247,12 +260,16 @@ final class RowSender implements AutoCloseable {
         StateStore windows = task.stores().store(store);
         return (windows instanceof WindowStore<?, ?> || windows instanceof SessionStore<?, ?>)
                 && !rowIn(store, key).exists()
-                && !rows.isOpenWindow(key);
+                && !rows().isOpenWindow(key);
     }
 
     @SuppressWarnings("unchecked") // all stores of the path have the keys of its table
     private StoredRow<Object, Object> rowIn(String store, Object key) {
         return ((TableStore<Object, Object>) task.stores().store(store)).row(key);
+    }
+
+    private TableRows.Reader rows() {
+        return Objects.requireNonNull(reader);
     }
 
     private void leaveOut(String cause) {
@@ -265,6 +282,6 @@ final class RowSender implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.closeContext(context, rows::close);
+        nodes.closeContext(context, () -> Optional.ofNullable(reader).ifPresent(TableRows.Reader::close));
     }
 }

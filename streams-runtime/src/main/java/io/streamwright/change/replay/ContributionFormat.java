@@ -2,6 +2,7 @@ package io.streamwright.change.replay;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Equivalence;
 import com.google.common.base.Suppliers;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
@@ -28,6 +29,9 @@ import java.util.function.Supplier;
  */
 final class ContributionFormat {
     static final byte[] NOTHING = {};
+
+    /** Ignores which run has written them. */
+    static final Equivalence<byte[]> SAME = Equivalence.equals().onResultOf(ContributionFormat::content);
 
     private final int run = (int) Nonces.next();
     private final Supplier<TopicFormat> topic;
@@ -67,11 +71,10 @@ final class ContributionFormat {
                 ? Optional.empty()
                 : Optional.of(new Selected(group, value))
                         .filter(added ->
-                                in.getInt(0) == run || content(write(added)).equals(content(stored)));
+                                in.getInt(0) == run || SAME.equivalent(write(added), stored));
     }
 
-    /** Returns the part that is equal for equal contributions. */
-    static ByteBuffer content(byte[] stored) {
+    private static ByteBuffer content(byte[] stored) {
         return ByteBuffer.wrap(stored).position(Math.min(stored.length, Integer.BYTES));
     }
 }

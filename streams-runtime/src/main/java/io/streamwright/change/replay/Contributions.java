@@ -4,6 +4,7 @@ import static io.streamwright.change.replay.ContributionFormat.NOTHING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Equivalence;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
@@ -218,19 +219,19 @@ final class Contributions {
             Sending row,
             Record<@Nullable Object, @Nullable Object> update,
             Consumer<Record<@Nullable Object, @Nullable Object>> process) {
-        Multimap<Optional<ByteBuffer>, Target> byStored = LinkedHashMultimap.create(1, 1);
+        Multimap<Optional<Equivalence.Wrapper<byte[]>>, Target> byStored = LinkedHashMultimap.create(1, 1);
         for (Target target : targets) {
             if (!fill.withholds(target.aggregation, requireNonNull(update.key()))
                     && plan.isMeantFor(update.headers(), target.aggregation.node())) {
                 byStored.put(
-                        Optional.ofNullable(store().get(target.keyOf(row.id))).map(ContributionFormat::content),
+                        Optional.ofNullable(store().get(target.keyOf(row.id))).map(ContributionFormat.SAME::wrap),
                         target);
             }
         }
         boolean differ = byStored.keySet().size() > 1;
         byStored.asMap().forEach((stored, ends) -> {
             Record<@Nullable Object, @Nullable Object> exact =
-                    stored.map(content -> retracting(content.array(), update)).orElse(update);
+                    stored.map(content -> retracting(content.get(), update)).orElse(update);
             long parts = nodes.forwardedBy(grouping.sender());
             if (nodes.skipsIn(() -> process.accept(differ ? onlyTo(ends, exact) : exact))
                             .isEmpty()

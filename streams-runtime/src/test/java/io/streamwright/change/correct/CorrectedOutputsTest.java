@@ -88,6 +88,23 @@ final class CorrectedOutputsTest extends OutputsFixture {
         assertExactly("{o1=1}");
     }
 
+    @ParameterizedTest
+    @CsvSource({"orders,o2", "others,p2"})
+    void resultOfAForeignKeyJoinSinceTheBackup_losesARowDuringTheStop_leavesTheOutput(String table, String key) {
+        View joined = (orders, others) -> to(orders.join(others, product -> "p" + product, Long::sum));
+        write("others", "p1=10");
+        run(joined, "o1=1", "o3=2");
+        Savepoint backup = save();
+        write("others", "p2=20");
+        run(joined, "o2=2");
+        write(table, key + "=");
+
+        restore(backup);
+        run(joined);
+
+        assertExactly(table.equals("orders") ? "{o1=11, o3=22}" : "{o1=11}");
+    }
+
     @Test
     void keySerdeHasAnOutageDuringTheCorrections_taskWaitsAndCorrects() {
         var failuresLeft = new AtomicInteger();

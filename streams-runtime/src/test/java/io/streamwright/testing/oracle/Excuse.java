@@ -22,9 +22,6 @@ enum Excuse {
     PARTIAL_INPUT("input .*, so the stores (\\[.*?]) and the outputs"),
     /** The table on that input need not have a store. */
     LOST_TOMBSTONES("^input (\\S+) may have lost unread tombstones"),
-    /** Counts only for the input of a table. The order of the stream does not matter. */
-    REORDERED_INPUT("input (?!" + BaseTables.STREAM
-            + " )(\\S+) has records from before it got more partitions, which may be processed after"),
     EXPIRED_INPUT("continues at offset=\\d+ of (\\S+)-\\d+: "),
     UNCERTAIN_OWNER("store (\\S+) has the rows of another operator if"),
     UPDATE_WITHOUT_REPLAY("(?:no replay can repeat, so stores|a replay cannot write it to topics) (\\[.*?])"),

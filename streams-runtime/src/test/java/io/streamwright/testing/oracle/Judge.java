@@ -86,7 +86,6 @@ final class Judge {
             case REPLAY_INTO_SESSIONS -> bases.windows().kind() == WindowShape.Kind.SESSION;
             case STRANDED_DEAD_LETTERS -> bugs.waitedAtSavepoint();
             case UNORDERED_ROW -> tally.hasTaken(Action.RESCALE) && tally.hasTaken(Action.CLEAN);
-            case REORDERED_INPUT -> tally.hasTaken(Action.RESCALE);
             case DELETED_ORPHAN ->
                 kind.subjectsOf(message).stream()
                         .allMatch(store -> deletedTopics.contains(app.id() + "-" + store + "-changelog"));

@@ -12,4 +12,9 @@ import org.jspecify.annotations.Nullable;
 public record SubscriptionResponse<V>(
         @Nullable RowHash rowHash,
         @Nullable V foreignValue,
-        @Nullable Integer partition) {}
+        @Nullable Integer partition) {
+    /** Returns the response that makes its left row subscribe again, and demand an answer. */
+    public static <V> SubscriptionResponse<V> renewal() {
+        return new SubscriptionResponse<>(RowHash.RENEW, null, null);
+    }
+}
