@@ -27,6 +27,9 @@ public interface OperatorClock {
      */
     long observe(long timestamp);
 
+    /** Returns an observed timestamp; for one that stream time does not follow, the newest one that it does. */
+    long timeOf(long observedTimestamp);
+
     /** Returns whether stream time waits for older records before it follows those that the operator has observed. */
     boolean isBehindRecords();
 

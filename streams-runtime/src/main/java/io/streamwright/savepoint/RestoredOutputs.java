@@ -28,13 +28,11 @@ import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopicRef;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.function.Supplier;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,10 +42,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -222,8 +222,9 @@ final class RestoredOutputs implements AutoCloseable {
         }
         Map<String, TableOutput> own = describedOf(name);
 
-        Set<String> correctable =
-                Maps.filterValues(own, output -> output.obstacle().isEmpty() || isRenewedByItsJoin(output)).keySet();
+        Set<String> correctable = Maps.filterValues(
+                        own, output -> output.obstacle().isEmpty() || isRenewedByItsJoin(output))
+                .keySet();
         uncorrected.addAll(Sets.difference(own.keySet(), correctable));
         if (own.isEmpty() && !savedStores.containsKey(name)) {
             uncorrected.addAll(outputsOf(name));
@@ -252,7 +253,9 @@ final class RestoredOutputs implements AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> committed = target.offsets();
         return target.log().topics().endOffsets(target.partitionsOf(topics)).entrySet().stream()
                 .allMatch(end -> end.getValue()
-                        <= committed.getOrDefault(end.getKey(), new OffsetAndMetadata(0)).offset());
+                        <= committed
+                                .getOrDefault(end.getKey(), new OffsetAndMetadata(0))
+                                .offset());
     }
 
     private boolean needsFormerRows(String output) {

@@ -20,6 +20,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.Stores;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,8 +115,9 @@ class ClockAheadTest {
     }
 
     static Stream<Arguments> shapes() {
+        var inMicroseconds = EnumSet.of(Shape.SUPPRESSED, Shape.SESSIONS, Shape.VERSIONED_TABLE);
         return Stream.of(Shape.values())
-                .map(shape -> Arguments.of(shape, shape.ordinal() % 3 == 2 ? "microseconds" : "50 minutes"));
+                .map(shape -> Arguments.of(shape, inMicroseconds.contains(shape) ? "microseconds" : "50 minutes"));
     }
 
     @ParameterizedTest
@@ -227,6 +229,30 @@ class ClockAheadTest {
         run(Shape.FINAL_WINDOWS.topology(id), id, "stream.time.max.ahead.ms", "-1");
 
         assertThat(counted(id, "device")).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aggregateHasARecordThatIsAhead_timeLimitStillEmitsIt(int partitions) throws InterruptedException {
+        String id = create(partitions);
+        write(id, "ahead", 0, 1, _ -> nowMs * 1_000);
+        write(id, "device", 0, 50, this::punctual);
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream(id + "-in")
+                .groupBy((key, _) -> key.replace("ahead", "device"))
+                .count()
+                .suppress(Suppressed.untilTimeLimit(ofMinutes(1), Suppressed.BufferConfig.unbounded()))
+                .mapValues(count -> count.toString())
+                .toStream()
+                .to(id + "-out");
+
+        Topology topology = builder.build();
+
+        run(topology, id);
+        write(id, "device", 50, 100, this::punctual);
+        run(topology, id);
+
+        assertThat(counted(id, "device0")).isPositive();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.streamwright.change.input.RetainedInput;
 import io.streamwright.control.Event;
 import io.streamwright.control.GrownInput;
 import io.streamwright.control.InputUse;
+import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.Partitioning;
 import io.streamwright.control.RecordedTopics;
 import io.streamwright.control.Rewind;
@@ -18,11 +19,9 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TransactionalWriter;
 import io.streamwright.migration.ReplayLedger;
-import io.streamwright.control.OperatorGraph;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -279,7 +279,8 @@ public final class InputCheck {
                     .flatMap(source -> graph.flow().from(source.name()).stream())
                     .collect(Collectors.toSet());
             return graph.tables().stream()
-                    .filter(table -> table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE)
+                    .filter(table ->
+                            table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE)
                     .anyMatch(table -> reached.contains(table.node()));
         });
     }

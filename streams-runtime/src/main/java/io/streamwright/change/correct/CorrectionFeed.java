@@ -125,7 +125,8 @@ public final class CorrectionFeed {
             for (String output : correction.outputs()) {
                 OutputPath path = Objects.requireNonNull(paths.get(output));
                 if (correction.ranges().containsKey(task.partition())
-                        && nodes.stores().containsAll(path.join().isPresent() ? Set.of(correction.store()) : path.stores())) {
+                        && nodes.stores()
+                                .containsAll(path.join().isPresent() ? Set.of(correction.store()) : path.stores())) {
                     parts.add(new Part(correction, task.partition(), output, path));
                 }
             }

@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 public record JoinRenewal(String leftStore, String resolver, String rightStore, String notifier) {
     /** Returns it for the tables before an output, if they begin with one such join of two tables that have stores with changelogs. */
     static Optional<JoinRenewal> among(List<TableOperator> tables, Blueprint topology, Flow flow) {
-        List<TableOperator> joins =
-                tables.stream().filter(table -> table.kind() == Kind.SUBSCRIPTIONS).toList();
+        List<TableOperator> joins = tables.stream()
+                .filter(table -> table.kind() == Kind.SUBSCRIPTIONS)
+                .toList();
         if (joins.size() != 1 || tables.stream().anyMatch(TableOperator::isBuffer)) {
             return Optional.empty();
         }
         TableOperator join = joins.getFirst();
         List<String> stores = topology.tables().parentsOf(join).stream()
                 .flatMap(table -> table.store().stream())
-                .filter(store -> requireNonNull(topology.stores().get(store))
-                        .changelog()
-                        .isPresent())
+                .filter(store ->
+                        requireNonNull(topology.stores().get(store)).changelog().isPresent())
                 .toList();
         TableOperator result = Iterables.getOnlyElement(topology.tables().behind(join, _ -> false));
         Set<String> behind = flow.from(result.node());

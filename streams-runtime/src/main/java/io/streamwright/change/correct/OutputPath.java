@@ -96,10 +96,11 @@ public record OutputPath(
                     own,
                     sink.name(),
                     tables,
-                    join.isEmpty() && tables.stream()
-                            .filter(OutputPath::isComputed)
-                            .flatMap(table -> methodsOf(table.node(), topology))
-                            .anyMatch(TableOutput::omitsKeys),
+                    join.isEmpty()
+                            && tables.stream()
+                                    .filter(OutputPath::isComputed)
+                                    .flatMap(table -> methodsOf(table.node(), topology))
+                                    .anyMatch(TableOutput::omitsKeys),
                     hasPartitioner
                             ? Optional.of(Obstacle.ROUTED)
                             : ofTopic.or(() -> obstacleBefore(
@@ -117,7 +118,7 @@ public record OutputPath(
                     mirrorOf(name, stream, topology)
                             .filter(_ -> obstacleBefore(true, stream, tables, topology)
                                     .isEmpty()),
- join);
+                    join);
         });
     }
 

@@ -470,7 +470,9 @@ final class OutputCheck {
         boolean isKept =
                 isOwn && path.stores().stream().map(before.descriptions()::get).allMatch(OutputCheck::isInUse);
         boolean canTake = !report.accepts(AcceptedChanges.Kind.OUTPUT, name)
-                && (path.obstacle().isEmpty() || path.mirror().isPresent() || path.join().filter(join -> join.takesKeysOf(store)).isPresent())
+                && (path.obstacle().isEmpty()
+                        || path.mirror().isPresent()
+                        || path.join().filter(join -> join.takesKeysOf(store)).isPresent())
                 && canTellOwnRows(name, path, store)
                 && placeOf(name, path, store).isPresent()
                 && (isOwn ? Set.of(store) : path.stores())

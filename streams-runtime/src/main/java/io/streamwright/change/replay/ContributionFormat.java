@@ -70,8 +70,7 @@ final class ContributionFormat {
         return group == null || value == null
                 ? Optional.empty()
                 : Optional.of(new Selected(group, value))
-                        .filter(added ->
-                                in.getInt(0) == run || SAME.equivalent(write(added), stored));
+                        .filter(added -> in.getInt(0) == run || SAME.equivalent(write(added), stored));
     }
 
     private static ByteBuffer content(byte[] stored) {

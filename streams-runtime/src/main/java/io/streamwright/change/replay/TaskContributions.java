@@ -1,14 +1,12 @@
 package io.streamwright.change.replay;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
-import com.google.common.hash.Hashing;
 import io.streamwright.change.fill.KeyScan;
 import io.streamwright.change.fill.SentRows;
 import io.streamwright.change.fill.StoreAccess;
-import io.streamwright.control.DeploymentCodec;
 import io.streamwright.control.EditMarks;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
@@ -29,12 +27,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none.
  *
  * <p><b>Invariant: the contributions are valid if the offset of each input that has had records carries this class's mark.</b> Kafka Streams, a
- * run without the store and a tool that sets offsets all drop the mark, and an edit of a savepoint changes its name. The task then deletes all
+ * run without the store and a tool that sets offsets all drop the mark, and an edit of an aggregation's rows changes its name. The task then deletes all
  * contributions before it takes input.
  *
  * <p>Beside its input, it then learns what the present functions give for each row, and deletes the contributions to aggregations that
@@ -60,7 +60,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private final List<Contributions> all = new ArrayList<>();
     private final List<Rows> scans = new ArrayList<>();
     private final InputTurns turns;
-    private final String markPrefix;
+    private final Supplier<String> markPrefix;
 
     private Function<String, Optional<UnsentUpdates>> skipped = _ -> Optional.empty();
     private boolean areValid;
@@ -82,8 +82,15 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private TaskContributions(TaskAccess task, EditMarks edits) {
         this.task = task;
         this.turns = new InputTurns(task.queues());
-        this.markPrefix =
-                PREFIX + Hashing.murmur3_128().hashString(DeploymentCodec.encode(edits, EditMarks.class), UTF_8) + "/";
+        this.markPrefix = Suppliers.memoize(() -> PREFIX + lastEditOfAggregations(edits) + "/");
+    }
+
+    /** Such an edit may have put in by hand what an edit of a row has changed. */
+    private long lastEditOfAggregations(EditMarks edits) {
+        return all.stream()
+                .flatMap(contributions -> UpdatePaths.storesOf(contributions.grouping.aggregations()).stream())
+                .flatMap(store -> edits.byPlace().getOrDefault(store, Map.of()).values().stream())
+                .reduce(0L, Math::max);
     }
 
     /** Returns the stores beside which contributions are kept. Those of windows would have to expire with them, and are left out. */
@@ -148,7 +155,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     /** An internal topic keeps its mark under another application id. */
     private String markOf(TopicPartition input) {
         String id = task.context().environment().applicationId() + "-";
-        return markPrefix + (input.topic().startsWith(id) ? input.topic().substring(id.length()) : input.topic());
+        return markPrefix.get() + (input.topic().startsWith(id) ? input.topic().substring(id.length()) : input.topic());
     }
 
     private long fingerprint() {

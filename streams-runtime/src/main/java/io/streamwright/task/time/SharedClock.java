@@ -132,6 +132,11 @@ final class SharedClock implements OperatorClock {
         return timeMs;
     }
 
+    @Override
+    public long timeOf(long observedTimestamp) {
+        return Math.min(observedTimestamp, Math.max(0, newestMs));
+    }
+
     /** Advances the time as far as the watermark allows, and lets the operator emit. */
     void advance() {
         long incomingMs = users.stream().mapToLong(NodeTime::firmMs).reduce(Long.MAX_VALUE, Math::min);

@@ -162,7 +162,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
 
     private long timeOf(Record<K, Change<V>> record) {
         if (!rule.untilWindowCloses) {
-            return record.timestamp();
+            return clock().timeOf(record.timestamp());
         }
         if (record.key() instanceof Windowed<?> windowed) {
             return windowed.window().end();
