@@ -6,7 +6,6 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.change.deploy.AcceptedChanges;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.OutputPartitioner;
-import io.streamwright.runtime.placement.JoinPartner.Verdict;
 import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.store.view.ViewedStore;
 import io.streamwright.task.TaskAccess;
@@ -20,11 +19,11 @@ import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopicRef;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -50,15 +49,13 @@ public final class JoinedTables {
     private final Blueprint topology;
     private final AcceptedChanges accepted;
     private final boolean hasOwnPartitioner;
-    private final EngineLog log;
-    private final Executor background;
+    private final PartitionReader.Pool pool;
 
     public JoinedTables(Blueprint topology, StreamsConfig config, EngineLog log, Executor background) {
         this.topology = topology;
         this.accepted = AcceptedChanges.of(config);
         this.hasOwnPartitioner = OutputPartitioner.isCustom(config);
-        this.log = log;
-        this.background = background;
+        this.pool = new PartitionReader.Pool(log, background);
     }
 
     /** Connects the checks that a task needs. */
@@ -100,9 +97,7 @@ public final class JoinedTables {
         SubTopology part = task.definition().subTopology();
         Set<String> sources = new HashSet<>(part.tableJoins().tableSources().values());
         part.nodes().forEach(node -> {
-            TableOperator table = topology.tables().ofNode(node.name());
-            if (table != null
-                    && (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE)) {
+            if (hasRowsOfItsInput(topology.tables().ofNode(node.name()))) {
                 sources.addAll(node.parents());
             }
         });
@@ -124,18 +119,34 @@ public final class JoinedTables {
             return;
         }
         var rule = new KeyRule(partitions, ofSink.orElseGet(() -> spellingOfStore(table, task)));
-        Supplier<Verdict> otherSide = ofSink.isPresent()
-                ? () -> Verdict.FOLLOWS
-                : observe(
-                        joined.entrySet().stream()
-                                .filter(input -> external.contains(input.getKey()))
-                                .map(Map.Entry::getValue)
-                                .toList(),
-                        rule);
-        var rows = new MisplacedRows(queue.partition(), rule, otherSide, remedy(table, external), log, background);
+        List<InputQueue> others = ofSink.isPresent()
+                ? List.of()
+                : external.stream().map(joined::get).toList();
+        var rows = new MisplacedRows(
+                queue.partition(), rule, new OtherSide(others, rule, pool), remedy(table, external), pool);
         queue.watch(rows::observe);
         task.addSource(rows);
         task.addKeeper(rows);
+        storeOf(queue, task).ifPresent(store -> {
+            var earlier = new EarlierRows(task, queue, store, rows, pool);
+            task.addSource(earlier);
+            task.addKeeper(earlier);
+        });
+    }
+
+    private Optional<String> storeOf(InputQueue queue, TaskAccess task) {
+        String source = task.definition().inputs().get(queue.partition());
+        return task.definition().subTopology().nodes().stream()
+                .filter(node -> node.parents().contains(source))
+                .map(node -> topology.tables().ofNode(node.name()))
+                .filter(JoinedTables::hasRowsOfItsInput)
+                .flatMap(table -> Objects.requireNonNull(table).store().stream())
+                .findFirst();
+    }
+
+    private static boolean hasRowsOfItsInput(@Nullable TableOperator table) {
+        return table != null
+                && (table.kind() == TableOperator.Kind.SOURCE || table.kind() == TableOperator.Kind.TO_TABLE);
     }
 
     /** Returns how a topic's keys are written, if the application places them with the default partitioner. */
@@ -181,26 +192,6 @@ public final class JoinedTables {
                         e);
                 return null;
             }
-        };
-    }
-
-    /** Returns whether any of some inputs follows a rule. */
-    private static Supplier<Verdict> observe(List<InputQueue> inputs, KeyRule rule) {
-        List<JoinPartner> partners = new ArrayList<>();
-        for (InputQueue input : inputs) {
-            var partner = new JoinPartner(rule, input.partition().partition());
-            input.watch(partner::observe);
-            partners.add(partner);
-        }
-        return () -> {
-            Verdict best = Verdict.DIFFERS;
-            for (JoinPartner partner : partners) {
-                if (partner.verdict() == Verdict.FOLLOWS) {
-                    return Verdict.FOLLOWS;
-                }
-                best = partner.verdict() == Verdict.OPEN ? Verdict.OPEN : best;
-            }
-            return best;
         };
     }
 

@@ -3,8 +3,6 @@ package io.streamwright.runtime.placement;
 import com.google.common.math.LongMath;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.client.BoundedLookup;
-import io.streamwright.log.client.EngineLog;
 import io.streamwright.runtime.placement.JoinPartner.Verdict;
 import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
@@ -13,10 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +34,6 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     private static final long GRACE_MS = 2_000;
     private static final long FIRST_PAUSE_MS = 500;
-    private static final long RESULT_POLL_MS = 50;
     private static final int MAX_SUSPECTS = 1_000;
 
     /** After so many keys in a row that the application writes as they came, it serializes only one in so many. */
@@ -47,10 +41,9 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     private final TopicPartition input;
     private final KeyRule rule;
-    private final Supplier<Verdict> otherSide;
+    private final OtherSide otherSide;
     private final String remedy;
-    private final EngineLog log;
-    private final Executor background;
+    private final PartitionReader.Pool pool;
 
     /** By the hash of their keys, oldest first. */
     private final Map<Long, Suspect> suspects = new LinkedHashMap<>();
@@ -65,8 +58,7 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
     private record Watching(long untilMs) implements Stage {}
 
     /** A background thread reads the proper partition, for the last time if the grace period is over. */
-    private record Searching(
-            List<Suspect> sought, CompletableFuture<RowSearch> result, AtomicBoolean isWanted, boolean isLast)
+    private record Searching(List<Suspect> sought, PartitionReader.Work<RowSearch> work, boolean isLast)
             implements Stage {}
 
     /** Some keys were missing, and their writer has until a time to add them. */
@@ -74,25 +66,23 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     private record Proven(Suspect row) implements Stage {}
 
-    MisplacedRows(
-            TopicPartition input,
-            KeyRule rule,
-            Supplier<Verdict> otherSide,
-            String remedy,
-            EngineLog log,
-            Executor background) {
+    MisplacedRows(TopicPartition input, KeyRule rule, OtherSide otherSide, String remedy, PartitionReader.Pool pool) {
         this.input = input;
         this.rule = rule;
         this.otherSide = otherSide;
         this.remedy = remedy;
-        this.log = log;
-        this.background = background;
+        this.pool = pool;
     }
 
     /** Takes a record of the table. */
     void observe(LogRecord raw, @Nullable Object key) {
+        observeIf(raw, key, _ -> true);
+    }
+
+    /** Takes a record that counts only if its key passes a test, which runs for misplaced keys alone. */
+    void observeIf(LogRecord raw, @Nullable Object key, Predicate<Object> isRow) {
         byte[] given = raw.key();
-        if (key == null || given == null || otherSide.get() == Verdict.DIFFERS) {
+        if (key == null || given == null || otherSide.verdict() == Verdict.DIFFERS) {
             return;
         }
         if (raw.value() == null) {
@@ -109,7 +99,7 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
                 && rule.partitionOf(given) == input.partition();
         byte[] own = isTrusted ? given : rule.spelling().of(raw, key);
         sameSpellings = Arrays.equals(own, given) ? sameSpellings + 1 : 0;
-        if (!isTrusted && own != null && rule.partitionOf(own) != input.partition()) {
+        if (!isTrusted && own != null && rule.partitionOf(own) != input.partition() && isRow.test(key)) {
             add(new Suspect(raw.offset(), rule.partitionOf(own), Suspect.hashOf(given), Suspect.hashOf(own)));
         }
     }
@@ -125,9 +115,10 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     @Override
     public boolean isDue(long nowMs) {
+        otherSide.lookFor(suspects.values(), nowMs);
         stage = switch (stage) {
             case Watching(var untilMs) when nowMs >= untilMs && hasSuspects() -> firstSearch();
-            case Searching search when search.result.isDone() -> after(search, nowMs);
+            case Searching search when search.work.result().isDone() -> after(search, nowMs);
             case InGrace(var sought, var rest, var untilMs) when nowMs >= untilMs -> search(sought, rest, true);
             case Stage unchanged -> unchanged;
         };
@@ -135,7 +126,7 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
     }
 
     private boolean hasSuspects() {
-        return !suspects.isEmpty() && otherSide.get() == Verdict.FOLLOWS;
+        return !suspects.isEmpty() && otherSide.verdict() == Verdict.FOLLOWS;
     }
 
     private Stage firstSearch() {
@@ -147,20 +138,18 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
     }
 
     private Stage search(List<Suspect> sought, RowSearch rest, boolean isLast) {
-        var isWanted = new AtomicBoolean(true);
-        return new Searching(
-                sought, BoundedLookup.send(background, () -> rest.continueIn(log, isWanted::get)), isWanted, isLast);
+        return new Searching(sought, pool.start(rest::continueIn), isLast);
     }
 
     private Stage after(Searching search, long nowMs) {
-        if (search.result.isCompletedExceptionally()) {
+        if (search.work.result().isCompletedExceptionally()) {
             LOG.info(
                     "the search for the misplaced rows of {} is repeated later: {}",
                     input,
-                    search.result.exceptionNow().toString());
+                    search.work.result().exceptionNow().toString());
             return pause(nowMs);
         }
-        RowSearch rest = search.result.resultNow();
+        RowSearch rest = search.work.result().resultNow();
         List<Suspect> missing = rest.missing().stream()
                 .filter(suspect -> suspects.containsKey(suspect.givenKey()))
                 .toList();
@@ -181,7 +170,7 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     @Override
     public long untilDueMs() {
-        return stage instanceof Searching ? RESULT_POLL_MS : Long.MAX_VALUE;
+        return stage instanceof Searching ? RepeatedRead.RESULT_POLL_MS : otherSide.read.untilDueMs();
     }
 
     @Override
@@ -192,7 +181,13 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
     /** An application that runs until it has caught up must get the verdict on its first suspects. */
     @Override
     public boolean owesResults() {
-        return !(stage instanceof Watching) || (pauseMs == FIRST_PAUSE_MS && hasSuspects());
+        return !(stage instanceof Watching)
+                || (pauseMs == FIRST_PAUSE_MS && hasSuspects())
+                || (isUndecided() && !otherSide.read.hasEndedOnce());
+    }
+
+    boolean isUndecided() {
+        return !suspects.isEmpty() && otherSide.verdict() == Verdict.OPEN;
     }
 
     @Override
@@ -206,15 +201,16 @@ final class MisplacedRows implements WorkSource, OffsetKeeper {
 
     @Override
     public void close() {
+        otherSide.read.cancel();
         if (stage instanceof Searching search) {
-            search.isWanted.set(false);
+            search.work.cancel();
             stage = new Watching(Long.MIN_VALUE);
         }
     }
 
     @Override
     public void save(TopicPartition saving, OffsetValues saved) {
-        if (saving.equals(input) && !suspects.isEmpty() && otherSide.get() != Verdict.DIFFERS) {
+        if (saving.equals(input) && !suspects.isEmpty() && otherSide.verdict() != Verdict.DIFFERS) {
             suspects.values().iterator().next().save(input.topic(), saved);
         }
     }

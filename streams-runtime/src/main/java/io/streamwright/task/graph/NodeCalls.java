@@ -24,6 +24,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,11 @@ public final class NodeCalls {
     public @Nullable Object readValue(String source, byte[] value) {
         return ((SourceStep) node(source))
                 .readValue(Objects.requireNonNull(task.cursor().partition()), input(), value);
+    }
+
+    /** Deserializes the key of an input's record, and asks no handler if that fails. */
+    public @Nullable Object readKey(String source, TopicPartition partition, LogRecord record) {
+        return ((SourceStep) node(source)).readKey(partition, record);
     }
 
     /** Returns the format of the repartition topic between one of the task's sinks and a source of any task. */

@@ -165,6 +165,12 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     @Nullable
+    Object readKey(TopicPartition partition, LogRecord record) {
+        return keys.deserialize(
+                task.declaredName(partition.topic()), new RecordHeaders(record.headers()), record.key());
+    }
+
+    @Nullable
     Object readValue(TopicPartition partition, LogRecord record, byte[] value) {
         return values.deserialize(task.declaredName(partition.topic()), new RecordHeaders(record.headers()), value);
     }

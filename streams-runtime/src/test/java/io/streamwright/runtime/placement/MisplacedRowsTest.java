@@ -86,6 +86,51 @@ final class MisplacedRowsTest {
 
     @Test
     @Tag("slow")
+    void joinIsAddedToATableThatWasRead_stops(@TempDir Path directory) throws InterruptedException {
+        try (var harness = open(directory)) {
+            write(harness, "customers", key -> key, MisplacedRowsTest::crc);
+            harness.runToEnd(withOrWithoutJoin(false));
+
+            assertStops(harness, withOrWithoutJoin(true));
+        }
+    }
+
+    @Test
+    void joinIsAddedToAWellPlacedTable_findsAll(@TempDir Path directory) throws InterruptedException {
+        try (var harness = open(directory)) {
+            write(harness, "customers", key -> key, MisplacedRowsTest::murmur);
+            harness.runToEnd(withOrWithoutJoin(false));
+            write(harness, "orders", key -> "order of " + key, MisplacedRowsTest::murmur);
+
+            assertFindsAll(harness, withOrWithoutJoin(true));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void streamHasFewKeys_stops(@TempDir Path directory) {
+        try (var harness = open(directory)) {
+            write(harness, "customers", key -> key, MisplacedRowsTest::crc);
+            write(harness, "orders", MisplacedRowsTest::oneOfTen, MisplacedRowsTest::murmur);
+
+            assertStops(harness, join(MisplacedRowsTest::direct));
+        }
+    }
+
+    @Test
+    void streamHasFewKeysAndTheTablesPartitioner_findsAll(@TempDir Path directory) throws InterruptedException {
+        try (var harness = open(directory)) {
+            write(harness, "customers", key -> key, MisplacedRowsTest::crc);
+            harness.runToEnd(join(MisplacedRowsTest::direct));
+            write(harness, "orders", MisplacedRowsTest::oneOfTen, MisplacedRowsTest::crc);
+
+            assertFindsAll(harness, join(MisplacedRowsTest::direct));
+            harness.runToEnd(join(MisplacedRowsTest::direct));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void rightTableOfAForeignKeyJoinIsMisplaced_stops(@TempDir Path directory) {
         try (var harness = open(directory)) {
             write(harness, "customers", key -> key, MisplacedRowsTest::crc);
@@ -161,6 +206,20 @@ final class MisplacedRowsTest {
 
             assertThat(harness.read("out")).hasSizeBetween(1, CUSTOMERS / 2);
         }
+    }
+
+    private static String oneOfTen(String customer) {
+        return customer.replaceFirst("\\d(\\d)", "$1");
+    }
+
+    private static Topology withOrWithoutJoin(boolean joins) {
+        var builder = new StreamsBuilder();
+        KTable<String, String> customers =
+                builder.table("customers", Consumed.with(COMPACT, null), Materialized.as("customers"));
+        if (joins) {
+            rekeyed(builder.stream("orders"), customers).to("out");
+        }
+        return builder.build();
     }
 
     private static int murmur(String key) {

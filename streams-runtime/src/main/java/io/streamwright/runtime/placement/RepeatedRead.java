@@ -1,0 +1,66 @@
+package io.streamwright.runtime.placement;
+
+import io.streamwright.runtime.placement.PartitionReader.Work;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a read in the background whenever its owner asks, with a pause that doubles after each. Confined to the task's thread. */
+final class RepeatedRead<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(RepeatedRead.class);
+
+    static final long RESULT_POLL_MS = 50;
+
+    private static final long FIRST_PAUSE_MS = 500;
+    private static final long MAX_PAUSE_MS = 300_000;
+
+    private final PartitionReader.Pool pool;
+
+    private @Nullable Work<T> running;
+    private long pauseMs = FIRST_PAUSE_MS;
+    private long notBeforeMs = Long.MIN_VALUE;
+
+    RepeatedRead(PartitionReader.Pool pool) {
+        this.pool = pool;
+    }
+
+    /** Returns the result of a read that has just ended. {@code next} runs on this thread, and what it returns in the background. */
+    Optional<T> poll(long nowMs, Supplier<Function<PartitionReader, T>> next) {
+        if (running == null) {
+            running = nowMs >= notBeforeMs ? pool.start(next.get()) : null;
+            return Optional.empty();
+        }
+        var result = running.result();
+        if (!result.isDone()) {
+            return Optional.empty();
+        }
+        running = null;
+        notBeforeMs = nowMs + pauseMs;
+        pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+        if (result.isCompletedExceptionally()) {
+            LOG.info(
+                    "a check of where a join's rows are is repeated later: {}",
+                    result.exceptionNow().toString());
+            return Optional.empty();
+        }
+        return Optional.of(result.resultNow());
+    }
+
+    long untilDueMs() {
+        return running != null ? RESULT_POLL_MS : Long.MAX_VALUE;
+    }
+
+    boolean hasEndedOnce() {
+        return pauseMs != FIRST_PAUSE_MS;
+    }
+
+    void cancel() {
+        if (running != null) {
+            running.cancel();
+            running = null;
+        }
+    }
+}
