@@ -175,7 +175,11 @@ public final class SimulatedApp implements AutoCloseable {
                     cluster.topics().describe(record.topic()).orElseThrow().partitions();
             byPartition
                     .computeIfAbsent(
-                            new TopicPartition(record.topic(), KeyPartitioner.partition(key, partitions)),
+                            new TopicPartition(
+                                    record.topic(),
+                                    record.partition() != null
+                                            ? record.partition()
+                                            : KeyPartitioner.partition(key, partitions)),
                             any -> new ArrayList<>())
                     .add(new LogRecord(0, record.timestamp(), key, value, LogRecord.NO_HEADERS));
         }

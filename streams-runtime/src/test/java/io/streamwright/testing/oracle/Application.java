@@ -59,6 +59,11 @@ interface Application extends AutoCloseable {
     /** Lets retention and compaction remove records. */
     void clean(Step step);
 
+    /** Returns whether the message of an instance's stop names a cause that its input has. */
+    default boolean hasToStopFor(String message) {
+        return false;
+    }
+
     /** Returns whether the inputs have all of their records, each in the partition of its key. */
     boolean hasWholeInputs();
 

@@ -3,7 +3,9 @@ package io.streamwright.testing.oracle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.simulated.Partition;
@@ -14,6 +16,7 @@ import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.View.Operator;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,6 +42,11 @@ final class BaseTables {
     static final String WRITES = "writes";
 
     private static final long TICK_MS = 1_000;
+    private static final String FAST_CLOCK = "fast-clock";
+    private static final long AHEAD_MS = Duration.ofDays(1).toMillis();
+
+    /** The table whose producer may have {@linkplain Feature#OTHER_PARTITIONER another partitioner}. */
+    private static final String FOREIGN = "base1";
 
     private final Choices choices;
 
@@ -54,11 +62,14 @@ final class BaseTables {
     private boolean isWhole = true;
     private boolean hasLostUnread;
 
-    // These two are part of the application's state, and go back with it.
+    // These are part of the application's state, and go back with it.
     private List<Edit> edits = new ArrayList<>();
 
     /** By aggregation of the stream, the timestamps of the records that were consumed before it existed. */
     private Map<String, Set<Long>> missed = new HashMap<>();
+
+    /** By table, what its mapper adds to each value first. */
+    private Map<String, Long> shifts = Map.of();
 
     /**
      * An edited row.
@@ -147,6 +158,9 @@ final class BaseTables {
                     String topic = dice.pickByName(List.copyOf(written.keySet()), name -> name);
                     boolean deletes = dice.oneIn(3) && !topic.equals(STREAM);
                     write(topic, dice.pick(keys), deletes ? null : Long.valueOf(dice.between(1, 9)));
+                    if (topic.equals(STREAM) && choices.has(Feature.CLOCK_AHEAD)) {
+                        writeAhead();
+                    }
                 });
             }
         }
@@ -170,10 +184,43 @@ final class BaseTables {
     }
 
     private void write(String topic, String key, Long value) {
-        var input = new Workload.Input("", topic, new Event(key, value, ++timeMs));
-        written.get(topic).add(input.event());
-        app.cluster().timeline().note(input);
-        app.write(List.of(input.toRecord()));
+        write(topic, new Event(key, value, ++timeMs));
+    }
+
+    private void write(String topic, Event event) {
+        written.get(topic).add(event);
+        app.cluster().timeline().note(new Workload.Input("", topic, event));
+        Integer partition = hasOtherPartitioner(topic)
+                ? (int) (Hashing.crc32().hashString(event.key(), UTF_8).padToLong() % partitions)
+                : null;
+        app.write(List.of(new ProducerRecord<>(topic, partition, event.timestamp(), event.key(), event.value())));
+    }
+
+    /** A partition that gets only such records would have forecasts, so it gets a punctual one first. */
+    private void writeAhead() {
+        write(STREAM, FAST_CLOCK, 1L);
+        write(STREAM, new Event(FAST_CLOCK, 2L, ++timeMs + AHEAD_MS));
+    }
+
+    boolean hasOtherPartitioner(String topic) {
+        return choices.has(Feature.OTHER_PARTITIONER) && topic.equals(FOREIGN);
+    }
+
+    /** Returns what the mapper of a table adds to each value first. */
+    long shiftOf(View view) {
+        return shifts.getOrDefault(view.name(), 0L);
+    }
+
+    void changeMapperOf(View view) {
+        shifts = ImmutableMap.<String, Long>builder()
+                .putAll(shifts)
+                .put(view.name(), shiftOf(view) + 1)
+                .buildKeepingLast();
+    }
+
+    /** Gives each key of a table's topic a new value. */
+    void rewrite(String topic, Dice dice) {
+        keys.forEach(key -> write(topic, key, (long) dice.between(1, 9)));
     }
 
     /** Puts and deletes some rows in a savepoint that has just been created. */
@@ -244,10 +291,12 @@ final class BaseTables {
     Runnable backUp() {
         List<Edit> savedEdits = List.copyOf(edits);
         Map<String, Set<Long>> savedMissed = Map.copyOf(missed);
+        Map<String, Long> savedShifts = shifts;
         Runnable writes = app.cluster().partition(new TopicPartition(WRITES, 0)).backUp();
         return () -> {
             edits = new ArrayList<>(savedEdits);
             missed = new HashMap<>(savedMissed);
+            shifts = savedShifts;
             writes.run();
         };
     }

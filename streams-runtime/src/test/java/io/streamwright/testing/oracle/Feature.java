@@ -129,6 +129,12 @@ enum Feature {
     OUTPUT_FILTERS(6),
     /** Such a filter gets another predicate, which the engine cannot see. */
     CHANGED_FILTERS(4),
+    /** A mapper on a source table gets other results without a rename, and the producer then writes each row again. */
+    CHANGED_MAPPERS(5),
+    /** The producer of one table places its keys by CRC32, as librdkafka does. */
+    OTHER_PARTITIONER(8),
+    /** One producer of the stream has a clock that is a day ahead. */
+    CLOCK_AHEAD(6),
     /** Outputs are mended soon after their warning, while input arrives and faults strike. */
     EARLY_MENDS(3),
     /** See {@link Lookups}. */

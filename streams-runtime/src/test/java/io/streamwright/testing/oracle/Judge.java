@@ -18,9 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -118,6 +121,11 @@ final class Judge {
         keptBelow.put(topic, result.keptWindows() > 0 ? outputs.endOf(topic) : 0);
     }
 
+    /** Returns whether the user was told that an output may have rows that no mend deletes. */
+    boolean needsEmptying(String topic) {
+        return outputs.names(topic) || keptBelow.getOrDefault(topic, 0L) > 0;
+    }
+
     boolean wasWarnedOf(View view) {
         return stores.names(view);
     }
@@ -171,8 +179,9 @@ final class Judge {
     private Map<String, Map<RowKey, Long>> compute() {
         Map<String, Map<RowKey, Long>> tables = new HashMap<>();
         version.views()
-                .forEach(view ->
-                        tables.put(view.name(), view.inputs().isEmpty() ? bases.rowsOf(view) : view.compute(tables)));
+                .forEach(view -> tables.put(
+                        view.name(),
+                        view.inputs().isEmpty() ? bases.rowsOf(view) : view.compute(tables, bases.shiftOf(view))));
         return tables;
     }
 
@@ -216,30 +225,25 @@ final class Judge {
     }
 
     private void compareOutputWithStores(View view) {
-        storedRows(view)
-                .flatMap(rows -> differences(view, rows).stream().findFirst())
+        storedRows(view, OptionalInt.empty())
+                .flatMap(rows -> differences(view, rows).stream()
+                        .filter(wrong -> !isRowOfSomeTask(view, wrong))
+                        .findFirst())
                 .ifPresent(wrong -> {
                     throw new Violation(FOLLOWS, "the output of " + view + wrong);
                 });
     }
 
     /** Returns the rows that the changelogs give a table; empty if it has windows, or a store of its rows has no changelog of a known name. */
-    private Optional<Map<RowKey, Long>> storedRows(View view) {
-        String changelog = app.id() + "-" + view.store() + "-changelog";
+    private Optional<Map<RowKey, Long>> storedRows(View view, OptionalInt task) {
         if (version.isWindowed(view)) {
             return Optional.empty();
         }
         if (view.isStored()
                 && view.operator() != Operator.VERSIONED_SOURCE
-                && app.cluster().topics().names().contains(changelog)) {
-            if (hasKeyInSeveralTasks(changelog)) {
-                return Optional.empty();
-            }
+                && app.cluster().topics().names().contains(changelogOf(view))) {
             Map<RowKey, Long> rows = new HashMap<>();
-            app.committedRecords(changelog)
-                    .forEach(record -> rows.compute(
-                            new RowKey(new String(Registry.withoutId(record.key()), UTF_8)),
-                            (key, former) -> valueOf(record)));
+            recordsOf(view, task).forEach(record -> rows.compute(keyOf(record), (key, former) -> valueOf(record)));
             rows.values().removeIf(value -> view.operator() == Operator.COUNT && value == 0);
             return Optional.of(rows);
         }
@@ -247,19 +251,46 @@ final class Judge {
             return Optional.empty();
         }
         Map<String, Map<RowKey, Long>> inputs = new HashMap<>();
-        version.inputsOf(view).forEach(input -> storedRows(input).ifPresent(rows -> inputs.put(input.name(), rows)));
-        return inputs.keySet().containsAll(view.inputs()) ? Optional.of(view.compute(inputs)) : Optional.empty();
+        version.inputsOf(view)
+                .forEach(input -> storedRows(input, task).ifPresent(rows -> inputs.put(input.name(), rows)));
+        return inputs.keySet().containsAll(view.inputs())
+                ? Optional.of(view.compute(inputs, bases.shiftOf(view)))
+                : Optional.empty();
     }
 
-    /** Such a table has no one row of that key. It needs the excuse that the user has accepted {@code misplaced}. */
-    private boolean hasKeyInSeveralTasks(String changelog) {
-        List<ByteBuffer> keys = app.cluster().partitions().stream()
-                .filter(partition -> partition.name().topic().equals(changelog))
-                .flatMap(partition -> partition.committed(0, partition.endOffset()).stream()
-                        .map(record -> ByteBuffer.wrap(record.key()))
-                        .distinct())
-                .toList();
-        return Set.copyOf(keys).size() < keys.size();
+    /** After an accepted {@code misplaced}, several tasks can have a key. The output then has the row that any one of them computes. */
+    private boolean isRowOfSomeTask(View view, Difference wrong) {
+        return IntStream.range(0, bases.partitions())
+                .mapToObj(task -> storedRows(view, OptionalInt.of(task)).orElseThrow())
+                .anyMatch(rows -> differences(view, rows).stream().noneMatch(other -> other.key.equals(wrong.key))
+                        && hasKeyInSeveralTasks(view, wrong.key));
+    }
+
+    private boolean hasKeyInSeveralTasks(View view, String key) {
+        return version.dependsOn(
+                view,
+                table -> IntStream.range(0, bases.partitions())
+                                .filter(task -> recordsOf(table, OptionalInt.of(task))
+                                        .anyMatch(record ->
+                                                keyOf(record).toString().equals(key)))
+                                .count()
+                        > 1);
+    }
+
+    private Stream<LogRecord> recordsOf(View view, OptionalInt task) {
+        return app.cluster().partitions().stream()
+                .filter(partition -> partition.name().topic().equals(changelogOf(view)))
+                .filter(partition -> task.orElse(partition.name().partition())
+                        == partition.name().partition())
+                .flatMap(partition -> partition.committed(0, partition.endOffset()).stream());
+    }
+
+    private String changelogOf(View view) {
+        return app.id() + "-" + view.store() + "-changelog";
+    }
+
+    private static RowKey keyOf(LogRecord row) {
+        return new RowKey(new String(Registry.withoutId(row.key()), UTF_8));
     }
 
     private List<Difference> differences(View view, Map<RowKey, Long> rows) {

@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.change.deploy.SimulatedFill;
 import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.Violation;
 import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ final class Lifetime implements AutoCloseable {
             application = new TableApplication(choices, directory, history, tally);
         }
         app = application.app();
-        operators = new Operators(choices, application);
+        operators = new Operators(choices, application, tally);
         repairs = new Repairs(choices, application, operators, savepoints);
         commands = new LiveCommands(
                 choices, app, application.disturbances(), application.bystanders(), savepoints, tally::meet);
@@ -73,7 +74,18 @@ final class Lifetime implements AutoCloseable {
                         operators.hear(warning);
                     }
                 },
-                this::live);
+                this::liveUnlessStopped);
+    }
+
+    private void liveUnlessStopped() {
+        try {
+            live();
+        } catch (Violation stop) {
+            if (!application.hasToStopFor(String.valueOf(stop.getMessage()))) {
+                throw stop;
+            }
+            tally.stopped("a joined table has another partitioner");
+        }
     }
 
     private void live() {
@@ -105,6 +117,8 @@ final class Lifetime implements AutoCloseable {
         }
         if (take(action, step)) {
             tally.took(action);
+        } else {
+            tally.stopped(action + " is refused");
         }
         if (choices.has(Feature.EARLY_MENDS) && application.isRunning() && choices.takes(step + "-mend")) {
             application.mendUnderLoad(step);

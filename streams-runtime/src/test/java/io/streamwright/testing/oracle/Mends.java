@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
@@ -51,6 +52,9 @@ final class Mends {
     /** Whether the filter of each output was tight in the last version that wrote it. */
     private final Map<String, Boolean> filters = new HashMap<>();
 
+    /** The same for the shifts of the mappers before it. */
+    private final Map<String, List<Long>> mappers = new HashMap<>();
+
     private final Set<String> everTightened = new HashSet<>();
     private int runs;
 
@@ -64,9 +68,12 @@ final class Mends {
 
     /** Returns whether docs/change/outputs.md says that the command serves an output. It may serve more, since some tables get stores unasked. */
     static boolean isServed(Version version, View view) {
-        return !view.mapsItsOutput()
-                && hasRowsInStores(version, view)
-                && !(version.isWindowed(view) && isSuppressed(version, view));
+        return !view.mapsItsOutput() && isFilledWhenEmpty(version, view);
+    }
+
+    /** Returns whether that page says that an output gets the rows of its table once it is emptied. */
+    static boolean isFilledWhenEmpty(Version version, View view) {
+        return hasRowsInStores(version, view) && !(version.isWindowed(view) && isSuppressed(version, view));
     }
 
     private static boolean isSuppressed(Version version, View view) {
@@ -94,8 +101,16 @@ final class Mends {
         judge.mayBeResent(output);
     }
 
-    void deployed(Version version) {
+    void deployed(Version version, ToLongFunction<View> shifts) {
         for (View view : version.views()) {
+            List<Long> own = version.views().stream()
+                    .filter(table -> version.dependsOn(view, table::equals))
+                    .map(shifts::applyAsLong)
+                    .filter(shift -> shift != 0)
+                    .toList();
+            if (!own.equals(Objects.requireNonNullElse(mappers.put(view.output(), own), own))) {
+                wanted.add(view.output());
+            }
             boolean isTight = version.tightened().contains(view.name());
             if (!Objects.equals(isTight, Objects.requireNonNullElse(filters.put(view.output(), isTight), isTight))) {
                 wanted.add(view.output());
@@ -108,7 +123,7 @@ final class Mends {
 
     /** A switch can bring back what any earlier filter of either side has let through. */
     void switched(List<Version> ofShadow) {
-        ofShadow.forEach(this::deployed);
+        ofShadow.forEach(version -> deployed(version, _ -> 0));
         wanted.addAll(everTightened);
     }
 

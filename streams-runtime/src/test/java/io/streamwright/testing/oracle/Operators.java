@@ -33,6 +33,7 @@ final class Operators {
     private final Choices choices;
     private final Application application;
     private final SimulatedApp app;
+    private final Tally tally;
     private final Set<String> noted = new HashSet<>();
 
     /** What the running command has told its user, which counts once the command is done. Null between commands. */
@@ -46,7 +47,8 @@ final class Operators {
         List<String> run(LogProvider log, Answers answers, boolean isDryRun);
     }
 
-    Operators(Choices choices, Application application) {
+    Operators(Choices choices, Application application, Tally tally) {
+        this.tally = tally;
         this.choices = choices;
         this.application = application;
         this.app = application.app();
@@ -99,6 +101,9 @@ final class Operators {
         if (isDone) {
             onSuccess.run();
             messages.forEach(this::hear);
+            if (!answers.losses().isEmpty()) {
+                tally.accepted();
+            }
             answers.losses().forEach(question -> hear("the user accepts: " + question));
         }
         return isDone;

@@ -56,6 +56,11 @@ final class RandomVersions {
             String name = "first" + index;
             version = choices.takes(name) ? add(version, name, choices.dice(name)) : version;
         }
+        if (choices.has(Feature.CHANGED_MAPPERS)) {
+            Dice own = choices.dice("mapped");
+            View mapped = draw("mapped", Operator.MAP, List.of("base1"), own).stored(false);
+            version = version.with(mapped).with(draw("mapped-sum", Operator.SUM, List.of(mapped.name()), own));
+        }
         for (View view : version.views()) {
             boolean isFiltered = choices.has(Feature.CHANGED_FILTERS)
                     && choices.dice("filter of " + view.name()).oneIn(2);

@@ -10,6 +10,7 @@ import io.streamwright.control.SimulatedImage;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
+import io.streamwright.mend.MendResult;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
 import io.streamwright.savepoint.Rescaling;
@@ -106,7 +107,15 @@ final class TableApplication implements Application {
 
     /** Leaves out the features that only streams have. Edits and rescales would have to know the ids of schemas. */
     static Choices supported(Choices all) {
+        // These place rows by our own hash.
+        boolean placesRows = Stream.of(Feature.STORE_WRITES, Feature.FORWARDED_EDITS, Feature.RESCALES)
+                .anyMatch(all::has);
         return all.without(Feature.parse("DELETED_TOPIC,FAILING_RECORDS,ACCOUNTS,CHAIN,GOING_BACK"))
+                .without(placesRows ? Set.of(Feature.OTHER_PARTITIONER) : Set.of())
+                .without(
+                        all.has(Feature.SWITCHES)
+                                ? Set.of(Feature.CHANGED_MAPPERS, Feature.OTHER_PARTITIONER)
+                                : Set.of())
                 .without(
                         all.has(Feature.FORWARDED_EDITS) || all.has(Feature.RESCALES)
                                 ? Set.of(Feature.SCHEMA_IDS)
@@ -222,6 +231,9 @@ final class TableApplication implements Application {
     /** Around some deployments the input pauses, so that each record that is written must be due to the deployment. */
     @Override
     public boolean deploy(Step step, Runnable afterStart) {
+        if (choices.has(Feature.CHANGED_MAPPERS) && choices.takes(step + "-mapper")) {
+            changeMapper(step);
+        }
         Dice dice = step.dice();
         boolean pausesInput = dice.oneIn(choices.has(Feature.LOOKUPS) ? 2 : 3) && choices.takes(step + "-paused");
         if (pausesInput) {
@@ -258,6 +270,52 @@ final class TableApplication implements Application {
         }
 
         return code.equals(next);
+    }
+
+    /** A row counts as it was last computed, so the batch computation holds again once each row was written. */
+    private void changeMapper(Step step) {
+        Dice dice = choices.dice(step + "-mapper");
+        settle();
+        List<View> mappers =
+                code.views().stream().filter(this::mayGetAnotherMapper).toList();
+        if (mappers.isEmpty() || bugs.needReplay()) {
+            return;
+        }
+        View changed = dice.pickByName(mappers, View::name);
+        stop(dice.oneIn(2));
+        note("the mapper of " + changed.name() + " changes");
+        bases.changeMapperOf(changed);
+        startIfStopped();
+        disturbances.scheduleSome(step + "-mapper", 600);
+        bases.rewrite(changed.inputs().getFirst(), dice);
+        settle();
+    }
+
+    /** The manual asks for a rebuild of a foreign-key join behind it, and of an aggregation behind a join of a table with itself. */
+    private boolean mayGetAnotherMapper(View view) {
+        return view.operator() == Operator.MAP
+                && code.inputsOf(view)
+                        .allMatch(input -> input.operator() == Operator.SOURCE || input.operator() == Operator.TO_TABLE)
+                && code.views().stream()
+                        .filter(other -> code.dependsOn(other, view::equals))
+                        .noneMatch(other -> other.operator() == Operator.FOREIGN_KEY_JOIN || joinsItself(other));
+    }
+
+    private boolean joinsItself(View view) {
+        return view.operator() == Operator.JOIN
+                && code.views().stream()
+                        .anyMatch(table -> code.inputsOf(view).allMatch(input -> code.dependsOn(input, table::equals)));
+    }
+
+    @Override
+    public boolean hasToStopFor(String message) {
+        return code.views().stream()
+                .filter(base -> bases.hasOtherPartitioner(base.name()) && message.contains("misplaced:" + base.name()))
+                .anyMatch(base -> Stream.concat(
+                                code.views().stream()
+                                        .filter(view -> view.operator().joins()),
+                                Lookups.tablesOf(code, choices).stream())
+                        .anyMatch(view -> code.dependsOn(view, base::equals)));
     }
 
     /** Asks the tables whose sources were all read before the deployment. */
@@ -320,7 +378,7 @@ final class TableApplication implements Application {
     private void runs(Version next, TopologyDescription description) {
         views.deployed(next, description);
         judge.deployed(next, description);
-        mends.deployed(next);
+        mends.deployed(next, bases::shiftOf);
         lineage.add(next);
         code = next;
         isRunning = true;
@@ -471,6 +529,7 @@ final class TableApplication implements Application {
                 promises.mending(view.output());
                 views.excluding(view.output(), () -> mends.mendSettled(code, view));
             }
+            emptyOutputs();
         }
         note("settled");
         if (!bugs.needReplay()) {
@@ -479,6 +538,27 @@ final class TableApplication implements Application {
         if (hasPendingWork()) {
             throw new Violation(WORK_ENDS, "the settled application still has a fill or a correction");
         }
+    }
+
+    /** Follows the remedy for the outputs that a mend cannot make equal to their tables. A shadow's copy would miss that. */
+    private void emptyOutputs() {
+        List<View> outdated = code.views().stream()
+                .filter(view -> Mends.isFilledWhenEmpty(code, view) && judge.needsEmptying(view.output()))
+                .toList();
+        if (outdated.isEmpty() || choices.has(Feature.SWITCHES)) {
+            return;
+        }
+        stop(false);
+        awaitTransactions();
+        for (View view : outdated) {
+            note(view.output() + " is emptied");
+            app.cluster().topics().delete(view.output());
+            app.createTopic(view.output(), 1);
+            judge.mended(view.output(), new MendResult(0, 0));
+            views.forgetCountOf(view.output());
+        }
+        views.unchangedBy(this::startIfStopped);
+        awaitWork();
     }
 
     private void awaitWork() {

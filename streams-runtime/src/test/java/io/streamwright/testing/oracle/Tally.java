@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,6 +30,12 @@ final class Tally {
 
     /** By whether its output differed from the batch computation, the seed of each warning that asked for a mend. */
     private final ListMultimap<Boolean, Long> warnings = ArrayListMultimap.create();
+
+    /** By cause, the seeds in which a start or a command was refused, or the application has stopped. */
+    private final SetMultimap<String, Long> stops = TreeMultimap.create();
+
+    /** The seeds in which the user has accepted a loss. */
+    private final Set<Long> accepting = new HashSet<>();
 
     private long seed;
     private int seeds;
@@ -61,6 +68,14 @@ final class Tally {
         wrongAtEnd.put(cause, seed);
     }
 
+    void stopped(String cause) {
+        stops.put(cause, seed);
+    }
+
+    void accepted() {
+        accepting.add(seed);
+    }
+
     void warned(boolean isNeeded) {
         warnings.put(isNeeded, seed);
     }
@@ -86,6 +101,9 @@ final class Tally {
                 + Maps.transformValues(excused.asMap(), Collection::size)
                 + "\n" + Set.copyOf(wrongAtEnd.values()).size() + " end with a wrong output: "
                 + Maps.transformValues(wrongAtEnd.asMap(), Collection::size)
+                + "\n" + Set.copyOf(stops.values()).size() + " had a refusal or stop: "
+                + Maps.transformValues(stops.asMap(), Collection::size) + ", and in " + accepting.size()
+                + " the user accepted a loss"
                 + "\n" + warnings.get(false).size() + " of " + warnings.size()
                 + " warnings that asked for a mend were needless, as were all in "
                 + Sets.difference(Set.copyOf(warnings.get(false)), Set.copyOf(warnings.get(true)))

@@ -121,6 +121,7 @@ final class VersionTopology {
     private KTable<?, Long> define(View view) {
         KTable<Object, Long> left = tables.get(Iterables.getFirst(view.inputs(), ""));
         KTable<Object, Long> right = tables.get(Iterables.getLast(view.inputs(), ""));
+        long shift = bases.shiftOf(view);
         if (left != null && peeked.contains(view.name())) {
             left.toStream().peek((key, value) -> {});
         }
@@ -141,7 +142,8 @@ final class VersionTopology {
             case FILTER ->
                 left.filter((key, value) -> UserCode.accepts(keyOf(key).name(), value), store(view));
             case MAP ->
-                left.mapValues(value -> UserCode.map(bugs.pass("mapper of " + view.name(), value)), store(view));
+                left.mapValues(
+                        value -> UserCode.map(bugs.pass("mapper of " + view.name(), value) + shift), store(view));
             case TRANSFORM ->
                 view.isStored()
                         ? left.transformValues(UserCode.Identity::new, store(view))

@@ -130,13 +130,13 @@ record View(
         return UserCode.accepts(key.name(), value) ? select(key, value) : null;
     }
 
-    /** Computes the rows of a derived table from those of the tables before it. */
-    Map<RowKey, Long> compute(Map<String, Map<RowKey, Long>> tables) {
+    /** Computes the rows of a derived table from those of the tables before it. A mapper first adds the shift. */
+    Map<RowKey, Long> compute(Map<String, Map<RowKey, Long>> tables, long shift) {
         Map<RowKey, Long> left = tables.get(inputs.get(0));
         Map<RowKey, Long> right = tables.get(Iterables.getLast(inputs));
         return switch (operator) {
             case FILTER -> Batch.map(left, (key, value) -> UserCode.accepts(key.name(), value) ? value : null);
-            case MAP -> Batch.map(left, (key, value) -> UserCode.map(value));
+            case MAP -> Batch.map(left, (key, value) -> UserCode.map(value + shift));
             case TRANSFORM, SUPPRESS -> left;
             case SUM -> regroup(left, value -> value * factor());
             case COUNT -> regroup(left, value -> 1);

@@ -9,6 +9,7 @@ import io.streamwright.testing.oracle.View.Operator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,6 +30,9 @@ final class ViewAudit {
     /** The tables that only gained a store in the last deployment, which does not concern their outputs. */
     private final Set<String> materialized = new HashSet<>();
 
+    /** The tables behind which the last deployment has changed anything, and with that perhaps what their rows add to aggregations. */
+    private final Set<String> regrouped = new HashSet<>();
+
     private Version version = Version.EMPTY;
     private Set<String> stores = Set.of();
     private Map<String, Integer> notedCounts = new HashMap<>();
@@ -42,6 +46,7 @@ final class ViewAudit {
         Set<String> nextStores = Set.copyOf(app.blueprint().stores().keySet());
         concerned.clear();
         materialized.clear();
+        regrouped.clear();
         for (View view : next.views()) {
             Set<String> own = view.hasGeneratedStore() && view.operator() != Operator.SOURCE
                     ? VersionTopology.storesOf(view, description)
@@ -59,9 +64,18 @@ final class ViewAudit {
                 materialized.add(view.name());
             }
         }
+        noteInputs(next, view -> concerned.contains(view.name()) || materialized.contains(view.name()));
+        noteInputs(version, view -> !next.find(view.name()).equals(Optional.of(view)));
         version = next;
         stores = nextStores;
         usedStores.addAll(stores);
+    }
+
+    private void noteInputs(Version code, Predicate<View> isChanged) {
+        code.views().stream()
+                .filter(isChanged)
+                .flatMap(changed -> code.views().stream().filter(table -> code.dependsOn(changed, table::equals)))
+                .forEach(table -> regrouped.add(table.name()));
     }
 
     private boolean isChanged(View view, Set<String> nextStores) {
@@ -92,6 +106,17 @@ final class ViewAudit {
                 topic, (any, count) -> count + app.committedRecords(topic).size() - before);
     }
 
+    /** Runs a restart that is not the deployment's, and keeps what that deployment concerns. */
+    void unchangedBy(Runnable restart) {
+        Set<String> ofDeployment = Set.copyOf(concerned);
+        Set<String> gainedStores = Set.copyOf(materialized);
+        Set<String> withOtherGroups = Set.copyOf(regrouped);
+        restart.run();
+        regrouped.addAll(withOtherGroups);
+        concerned.addAll(ofDeployment);
+        materialized.addAll(gainedStores);
+    }
+
     void forgetCountOf(String deletedTopic) {
         notedCounts.remove(deletedTopic);
     }
@@ -111,6 +136,7 @@ final class ViewAudit {
                         || (topic.startsWith(app.id() + "-" + view.name() + "-")
                                 && topic.endsWith("-changelog")
                                 && !materialized.contains(view.name())
+                                && !(topic.endsWith("-streamwright-added-changelog") && regrouped.contains(view.name()))
                                 && !subscribesAgain(view));
                 boolean isMended = isKnownToDiffer.test(topic)
                         && version.dependsOn(view, table -> materialized.contains(table.name()));
