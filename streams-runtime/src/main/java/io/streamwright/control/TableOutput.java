@@ -49,7 +49,7 @@ public record TableOutput(
     public static String remedy(String output) {
         return output.endsWith(SinkDefinition.TOPIC_SUFFIX)
                 ? "To get exactly the table's rows, mirror it into an empty database table, with a sink of another name"
-                : "To get exactly the table's rows, give it a store, and write them to a new or emptied topic of its own";
+                : "To get exactly the table's rows, write them to a new topic, through a filter or mapping with a new store";
     }
 
     /** Returns whether the operator of a method of the DSL can keep keys from an output. */

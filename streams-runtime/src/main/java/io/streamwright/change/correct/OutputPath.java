@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
-import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import io.streamwright.control.TableOutput;
@@ -43,7 +42,6 @@ import java.util.stream.Stream;
  * @param mayOmitKeys whether a filter or join without a store lies in between, so that the stores can have keys that the output has never got
  * @param obstacle why it gets no corrections
  * @param obstacleToMending why it cannot be mended either
- * @param takesRows whether the tasks can send it the table's rows, which is all that an empty topic needs
  * @param mirror the node that takes the rows for a database, if that mirrors the table and nothing else keeps corrections from it
  * @param join present if the results of a foreign-key join without a store can be corrected after a restore
  */
@@ -54,15 +52,10 @@ public record OutputPath(
         boolean mayOmitKeys,
         Optional<Obstacle> obstacle,
         Optional<Obstacle> obstacleToMending,
-        boolean takesRows,
         Optional<String> mirror,
         Optional<JoinRenewal> join) {
     /** The stream operators that keep the key and no state, so that they turn a table into a table. */
     private static final Set<String> ROW_METHODS = Set.of("mapValues", "filter", "filterNot", "peek");
-
-    /** The stream operators that keep no state. */
-    private static final Set<String> STATELESS_METHODS =
-            Sets.union(ROW_METHODS, Set.of("map", "selectKey", "toStream", "flatMap", "flatMapValues"));
 
     /** Returns the paths of a topology, by the names of their outputs. */
     public static Map<String, OutputPath> allOf(Blueprint topology, String applicationId) {
@@ -105,16 +98,8 @@ public record OutputPath(
                             ? Optional.of(Obstacle.ROUTED)
                             : ofTopic.or(() -> obstacleBefore(
                                     sink.parents().equals(List.of(stream.node())), stream, tables, topology)),
-                    ofTopic.or(() -> obstacleBefore(
-                            !steps(stream, sink, ROW_METHODS, topology).isEmpty(), stream, tables, topology)),
-                    ofTopic.filter(obstacle -> obstacle != Obstacle.READ).isEmpty()
-                            && obstacleBefore(
-                                            !steps(stream, sink, STATELESS_METHODS, topology)
-                                                    .isEmpty(),
-                                            stream,
-                                            tables,
-                                            topology)
-                                    .isEmpty(),
+                    ofTopic.or(
+                            () -> obstacleBefore(!steps(stream, sink, topology).isEmpty(), stream, tables, topology)),
                     mirrorOf(name, stream, topology)
                             .filter(_ -> obstacleBefore(true, stream, tables, topology)
                                     .isEmpty()),
@@ -220,12 +205,11 @@ public record OutputPath(
         return stream.usesState() ? Optional.of(Obstacle.STATEFUL) : Optional.empty();
     }
 
-    /** Returns the nodes from behind a stream up to its sink; none unless they form one line of some methods. */
-    private static List<String> steps(
-            TableOperator stream, TopologyNode sink, Set<String> methods, Blueprint topology) {
+    /** Returns the nodes from behind a stream up to its sink; none unless they form one line of {@link #ROW_METHODS}. */
+    private static List<String> steps(TableOperator stream, TopologyNode sink, Blueprint topology) {
         List<String> steps = new ArrayList<>(List.of(sink.name()));
         for (List<String> parents = sink.parents(); !parents.equals(List.of(stream.node())); ) {
-            if (parents.size() != 1 || !isOneOf(methods, parents.getFirst(), topology)) {
+            if (parents.size() != 1 || !keepsRows(parents.getFirst(), topology)) {
                 return List.of();
             }
             steps.add(0, parents.getFirst());
@@ -234,9 +218,9 @@ public record OutputPath(
         return Collections.unmodifiableList(steps);
     }
 
-    private static boolean isOneOf(Set<String> methods, String node, Blueprint topology) {
+    private static boolean keepsRows(String node, Blueprint topology) {
         return topology.tables().ofNode(node) == null
-                && methodsOf(node, topology).anyMatch(methods::contains);
+                && methodsOf(node, topology).anyMatch(ROW_METHODS::contains);
     }
 
     private static Stream<String> methodsOf(String node, Blueprint topology) {
@@ -247,11 +231,12 @@ public record OutputPath(
 
     /** Returns the nodes that a row passes from behind the stream up to the sink, if the output {@link #takesRows}. */
     List<String> rowSteps(Blueprint topology) {
-        return steps(
-                streams.getFirst(),
-                Iterables.getOnlyElement(topology.nodes(Set.of(sink))),
-                STATELESS_METHODS,
-                topology);
+        return steps(streams.getFirst(), Iterables.getOnlyElement(topology.nodes(Set.of(sink))), topology);
+    }
+
+    /** Returns whether the tasks may send it the table's rows again. Behind a change of key or a further reader, each would count as an event. */
+    public boolean takesRows() {
+        return obstacleToMending.isEmpty();
     }
 
     /** Returns whether its keys are those of an aggregation that drops old windows. */

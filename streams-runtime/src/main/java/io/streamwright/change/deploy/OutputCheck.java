@@ -170,7 +170,7 @@ final class OutputCheck {
     /** Lets the tasks send the rows that an output lacks, if they can. Returns whether it then equals its table. */
     private boolean resend(String name, OutputPath path) {
         boolean isEmpty = !(facts.existing().contains(name) && facts.hasRecords(name));
-        if (canResend(name, path) && (isEmpty || obstacleOf(name).isEmpty())) {
+        if (canResend(name, path)) {
             resent.add(name);
             if (isEmpty) {
                 emptied.add(name);

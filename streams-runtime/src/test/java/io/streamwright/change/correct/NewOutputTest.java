@@ -2,6 +2,9 @@ package io.streamwright.change.correct;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.TestRecord;
 import org.junit.jupiter.api.Test;
@@ -28,12 +31,35 @@ final class NewOutputTest extends OutputsFixture {
     }
 
     @Test
-    void newOutputChangesTheKeys_getsTheRows() {
+    void newOutputChangesTheKeys_getsTheRowsOnlyThroughANewStore() {
         run(NO_OUTPUT, "a=1", "b=2");
 
         run((orders, _) -> orders.toStream((order, _) -> "order-" + order).to("out"));
+        assertThat(table()).isEmpty();
+        assertThat(warnings).anyMatch(warning -> warning.contains("output out"));
+        app.createTopic("renewed", 1);
+        run((orders, _) -> orders.filter((_, _) -> true, Materialized.as("all"))
+                .toStream((order, _) -> "order-" + order)
+                .to("renewed"));
 
-        assertExactly("{order-a=1, order-b=2}");
+        assertThat(app.read("renewed")).extracting(TestRecord::key).containsExactlyInAnyOrder("order-a", "order-b");
+    }
+
+    @Test
+    void outputThatTheApplicationSumsIsRecreated_rowsCountOnce() {
+        var builder = new StreamsBuilder();
+        builder.table("orders", Materialized.as("orders")).toStream().to("updates");
+        to(builder.<String, Long>stream("updates").groupByKey().reduce(Long::sum, Materialized.as("total")));
+        Topology topology = builder.build(settings);
+        app.createTopic("updates", 2);
+        write("orders", "a=10", "b=20");
+        run(topology);
+
+        app.cluster().topics().delete("updates");
+        app.createTopic("updates", 2);
+        run(topology);
+
+        assertThat(table()).hasToString("{a=10, b=20}");
     }
 
     @Test

@@ -68,12 +68,9 @@ final class Mends {
 
     /** Returns whether docs/change/outputs.md says that the command serves an output. It may serve more, since some tables get stores unasked. */
     static boolean isServed(Version version, View view) {
-        return !view.mapsItsOutput() && isFilledWhenEmpty(version, view);
-    }
-
-    /** Returns whether that page says that an output gets the rows of its table once it is emptied. */
-    static boolean isFilledWhenEmpty(Version version, View view) {
-        return hasRowsInStores(version, view) && !(version.isWindowed(view) && isSuppressed(version, view));
+        return !view.mapsItsOutput()
+                && hasRowsInStores(version, view)
+                && !(version.isWindowed(view) && isSuppressed(version, view));
     }
 
     private static boolean isSuppressed(Version version, View view) {

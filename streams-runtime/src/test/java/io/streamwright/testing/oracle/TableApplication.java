@@ -543,7 +543,7 @@ final class TableApplication implements Application {
     /** Follows the remedy for the outputs that a mend cannot make equal to their tables. A shadow's copy would miss that. */
     private void emptyOutputs() {
         List<View> outdated = code.views().stream()
-                .filter(view -> Mends.isFilledWhenEmpty(code, view) && judge.needsEmptying(view.output()))
+                .filter(view -> Mends.isServed(code, view) && judge.needsEmptying(view.output()))
                 .toList();
         if (outdated.isEmpty() || choices.has(Feature.SWITCHES)) {
             return;
