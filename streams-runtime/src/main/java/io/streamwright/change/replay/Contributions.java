@@ -165,31 +165,44 @@ final class Contributions {
         long before = sendings;
         rowRemains = changeIn(update).newValue() != null;
         try {
-            if (nodes.skipsIn(() -> process.accept(update)).isEmpty()
-                    && sendings == before
-                    && hasNoResult(store, update)) {
-                nodes.deliver(grouping.sender(), update.withValue(new Change<>(null, null)));
+            if (nodes.skipsIn(() -> process.accept(update)).isEmpty() && sendings == before) {
+                resultAfter(store, update)
+                        .map(update::withValue)
+                        .filter(result -> changeIn(result).newValue() == null || addsSomethingElse(result))
+                        .ifPresent(result -> nodes.deliver(grouping.sender(), update.withValue(result.value())));
             }
         } finally {
             rowRemains = outer;
         }
     }
 
-    private boolean hasNoResult(String store, Record<@Nullable Object, @Nullable Object> update) {
+    /** Returns the row's present result as both values of an update, which changes nothing without a stored contribution. */
+    private Optional<Change<Object>> resultAfter(String store, Record<@Nullable Object, @Nullable Object> update) {
         NodeContext context = nodes.openContext();
         try {
-            return unlessFailing(() -> Optional.of(grouping.rows()
-                                    .valueGiven(
-                                            context,
-                                            requireNonNull(update.key()),
-                                            Collections.singletonMap(
-                                                    store, changeIn(update).newValue()),
-                                            update.timestamp())
-                            == null))
-                    .orElse(false);
+            return unlessFailing(() -> {
+                Object result = grouping.rows()
+                        .valueGiven(
+                                context,
+                                requireNonNull(update.key()),
+                                Collections.singletonMap(store, changeIn(update).newValue()),
+                                update.timestamp());
+                return Optional.of(new Change<>(result, result));
+            });
         } finally {
             nodes.closeContext(context, () -> {});
         }
+    }
+
+    private boolean addsSomethingElse(Record<?, ?> result) {
+        Object key = requireNonNull(result.key());
+        byte[] id = idOf(key);
+        byte[] present =
+                tryOut(key, id, () -> ValueAndTimestamp.make(changeIn(result).newValue(), result.timestamp()));
+        return present != null
+                && targets.stream()
+                        .map(target -> store().get(target.keyOf(id)))
+                        .anyMatch(stored -> stored != null && !ContributionFormat.SAME.equivalent(stored, present));
     }
 
     private void send(
@@ -298,14 +311,20 @@ final class Contributions {
 
     /** Stores what the present functions give for a row, for the aggregations whose contribution is unknown. No update may be cached. */
     void learn(Object key, Supplier<@Nullable ValueAndTimestamp<Object>> rows, @Nullable UnsentUpdates skipped) {
-        var row = new Sending(idOf(key), true, /* isTrial= */ true);
+        byte[] id = idOf(key);
         List<Target> unknown = targets.stream()
-                .filter(target -> store().get(target.keyOf(row.id)) == null)
+                .filter(target -> store().get(target.keyOf(id)) == null)
                 .filter(target -> skipped == null || !skipped.hasNote(key, target.aggregation))
                 .toList();
-        if (unknown.isEmpty()) {
-            return;
+        byte[] present = unknown.isEmpty() ? null : tryOut(key, id, rows);
+        if (present != null) {
+            unknown.forEach(target -> store().put(target.keyOf(id), present));
         }
+    }
+
+    /** Returns the contribution that the selector makes of a row, and sends nothing; null if that fails. */
+    private byte @Nullable [] tryOut(Object key, byte[] id, Supplier<@Nullable ValueAndTimestamp<Object>> rows) {
+        var row = new Sending(id, true, /* isTrial= */ true);
         Optional<Throwable> failure;
         sending = row;
         try {
@@ -321,8 +340,8 @@ final class Contributions {
         } finally {
             sending = null;
         }
-        failure.ifPresentOrElse(
-                this::logOnce, () -> unknown.forEach(target -> store().put(target.keyOf(row.id), added(row))));
+        failure.ifPresent(this::logOnce);
+        return failure.isEmpty() ? added(row) : null;
     }
 
     /** An outage still fails the transaction. Any other failure only leaves a contribution unknown. */

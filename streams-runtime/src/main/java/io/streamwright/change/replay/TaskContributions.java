@@ -22,10 +22,14 @@ import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
+import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.TableRows;
+import io.streamwright.topology.TopologyNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +39,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none.
  *
- * <p><b>Invariant: the contributions are valid if the offset of each input that has had records carries this class's mark.</b> Kafka Streams, a
+ * <p><b>Invariant: the contributions are valid if the offset of each input that has had records, and can change a row, carries this class's mark.</b> Kafka Streams, a
  * run without the store and a tool that sets offsets all drop the mark, and an edit of an aggregation's rows changes its name. The task then deletes all
  * contributions before it takes input.
  *
@@ -61,6 +67,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private final List<Rows> scans = new ArrayList<>();
     private final InputTurns turns;
     private final Supplier<String> markPrefix;
+    private final Set<String> changingSources = new HashSet<>();
 
     private Function<String, Optional<UnsentUpdates>> skipped = _ -> Optional.empty();
     private boolean areValid;
@@ -122,10 +129,22 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         if (own.all.isEmpty()) {
             return Optional.empty();
         }
+        own.changingSources.addAll(new Flow(feed.topology).to(own.writersOfRows()));
         task.addKeeper(own);
         task.addSource(own.new Clearing());
         task.addSource(own);
         return Optional.of(own);
+    }
+
+    /** A user's processor can write to a table's store. */
+    private Set<String> writersOfRows() {
+        return Stream.concat(
+                        all.stream().map(contributions -> contributions.grouping.sender()),
+                        task.definition().subTopology().nodes().stream()
+                                .filter(node -> node instanceof ProcessorNode processor
+                                        && !processor.work().isBuiltIn())
+                                .map(TopologyNode::name))
+                .collect(Collectors.toSet());
     }
 
     /** Leaves out the rows of which an aggregation has an older value, because it lacks a skipped update. */
@@ -140,6 +159,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         Predicate<TopicPartition> isMarked = input -> committed.get(markOf(input)) != OffsetValues.NONE;
         areValid = task.queues().stream().anyMatch(queue -> isMarked.test(queue.partition()))
                 && task.queues().stream()
+                        .filter(queue -> changingSources.contains(
+                                task.definition().inputs().get(queue.partition())))
                         .allMatch(
                                 queue -> isMarked.test(queue.partition()) || queue.partitionTime() == TaskTime.UNKNOWN);
         isLearnt = areValid && committed.get(LEARNT) == fingerprint();

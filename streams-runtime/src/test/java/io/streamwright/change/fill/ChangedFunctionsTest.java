@@ -3,9 +3,12 @@ package io.streamwright.change.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.change.correct.OutputsFixture;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedTable;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.savepoint.Savepoint;
@@ -75,6 +78,52 @@ final class ChangedFunctionsTest extends OutputsFixture {
         run(total(orders -> orders.filter((_, value) -> value > (isTightened ? 100 : 0))), "a=", "c=40");
 
         assertExactly(isTightened ? "{all=200}" : "{all=240}");
+    }
+
+    @Test
+    void filterBeforeALeftJoinIsTightened_deletionStillChangesTheResult() {
+        write("others", "a=5", "b=-1");
+        run(leftJoined(0), "a=10", "b=20");
+        int results = app.read("out").size();
+        write("others", "b=-2");
+        run(leftJoined(0));
+        assertThat(app.read("out")).as("a rejected row changes nothing").hasSize(results);
+
+        write("others", "a=");
+        run(leftJoined(100));
+
+        assertExactly("{all=30}");
+    }
+
+    private static View leftJoined(long minimum) {
+        return (orders, others) -> to(sum(
+                grouped(orders.leftJoin(
+                        others.filter((_, value) -> value > minimum),
+                        (order, other) -> other == null ? order : order + other)),
+                "total"));
+    }
+
+    @Test
+    void rateChangesWhileAnotherInputJoinsTheTask_deletedRowsLeaveNothing() {
+        app.createTopic("side", 1);
+        write("orders", "a=10", "b=20");
+        write("others", "a=1", "b=1", "c=1", "d=1");
+        run(withStream(2, false));
+
+        run(withStream(3, true));
+        write("orders", "a=", "b=");
+        run(withStream(3, true));
+
+        assertThat(table()).hasToString("{all=0}");
+    }
+
+    private Topology withStream(long rate, boolean joins) {
+        var builder = new StreamsBuilder();
+        KTable<String, Long> orders = builder.table("orders", Materialized.as("orders"));
+        to(sum(grouped(orders.mapValues(amount -> rate * amount)), "total"));
+        KStream<String, Long> others = builder.stream("others");
+        (joins ? others.leftJoin(orders, (Long other, Long _) -> other) : others).to("side");
+        return builder.build(settings);
     }
 
     @Test
