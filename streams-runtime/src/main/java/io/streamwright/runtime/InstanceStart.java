@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
@@ -157,7 +158,8 @@ final class InstanceStart {
                         services.topology(),
                         layout.current(),
                         settings.applicationId(),
-                        deployment.fills().recorded()),
+                        deployment.fills().recorded(),
+                        config::defaultKeySerde),
                 log.forBookkeeping(),
                 services.clock(),
                 threads.background(),
@@ -244,7 +246,9 @@ final class InstanceStart {
                 () -> check.verify(
                         joined.member().tasks().values(),
                         verified.layout().current().internalTopics(),
-                        verified.deployment().image().deployment().consumed()));
+                        Maps.filterKeys(
+                                verified.deployment().image().deployment().consumed(),
+                                topic -> !verified.definitions().startsAtLatest(topic))));
     }
 
     /** Call it before the workers are created, so that it closes after their last commits. */

@@ -230,6 +230,13 @@ final class TaskDefinitions {
         return resets;
     }
 
+    /** Returns whether the user has chosen that a topic without offsets is read from its end. */
+    boolean startsAtLatest(String topic) {
+        return services.topology().sources().stream()
+                .filter(source -> source.names(topic, settings.applicationId()) || source.matches(topic))
+                .allMatch(source -> AutoOffsetReset.latest().equals(offsetReset(source)));
+    }
+
     /** Returns null if deleted input stops the task. */
     private @Nullable AutoOffsetReset offsetReset(SourceNode source) {
         AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();

@@ -23,6 +23,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deleting a group leaves the broker in the same state as the expiry of its offsets, which takes at least a minute. */
 @Tag("broker")
@@ -94,6 +96,28 @@ final class ExpiredOffsetsTest extends RestoreFixture {
         process(copy);
 
         assertThat(harness.read(output)).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void statelessApplicationWouldRepeatNothing_startsOnAnotherDisk(boolean isEmptied) throws Exception {
+        Topology copy = copy(UnaryOperator.identity());
+        process(copy);
+        expire(id);
+        var settings = settings("empty");
+        if (isEmptied) {
+            var only = new TopicPartition(input, 0);
+            harness.log().topics().deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(only)));
+        } else {
+            settings.put("auto.offset.reset", "latest");
+        }
+
+        try (StreamsApp app = harness.app(copy, settings)) {
+            app.start();
+            awaitCaughtUp(app);
+        }
+
+        assertThat(harness.read(output)).hasSize(3);
     }
 
     @Test

@@ -1,22 +1,29 @@
 package io.streamwright.change.input;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.InputUse;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.log.client.EngineLog;
+import io.streamwright.state.spec.SpecifiedStoreBuilder;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.OffsetGap;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SourceNode;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the stores of a running application to {@link RetainedInput}. Immutable. */
 public final class LiveReaders {
@@ -25,14 +32,23 @@ public final class LiveReaders {
 
     private final Blueprint topology;
     private final TaskLayout layout;
+    private final String applicationId;
+    private final Supplier<@Nullable Serde<?>> defaultKeys;
     private final RecordedState recorded;
     private final InputReaders readers;
 
     /** Includes those of tables without any store, whose outputs need their deletions too. */
     private final Set<String> inputsOfTables;
 
-    public LiveReaders(Blueprint topology, TaskLayout layout, String applicationId, RecordedState recorded) {
+    public LiveReaders(
+            Blueprint topology,
+            TaskLayout layout,
+            String applicationId,
+            RecordedState recorded,
+            Supplier<@Nullable Serde<?>> defaultKeys) {
         this.topology = topology;
+        this.applicationId = applicationId;
+        this.defaultKeys = defaultKeys;
         this.layout = layout;
         this.recorded = recorded;
         this.readers = InputReaders.of(topology, layout, applicationId);
@@ -91,13 +107,36 @@ public final class LiveReaders {
     /** Returns the keys of an input's own table; nothing if that has no changelog, was edited or is too large. */
     private List<Supplier<KeyIndex>> keysIn(TopicPartition input, EngineLog log) {
         return tableOf(input.topic())
-                .map(name -> Objects.requireNonNull(recorded.descriptions().get(name)))
-                .filter(StateDescription::hasOwnChangelog)
+                .filter(store -> describe(store).hasOwnChangelog())
                 .findFirst()
-                .map(table -> RetainedInput.at(log, new TopicPartition(table.topic(), input.partition()), 0))
-                .flatMap(changelog -> KeyIndex.ofRowsIn(changelog, MAX_CHANGELOG_RECORDS))
+                .flatMap(store -> KeyIndex.ofRowsIn(
+                                RetainedInput.at(
+                                        log, new TopicPartition(describe(store).topic(), input.partition()), 0),
+                                MAX_CHANGELOG_RECORDS)
+                        .map(keys -> new KeyIndex(keys, storedKey(input.topic(), store))))
                 .map(keys -> List.<Supplier<KeyIndex>>of(() -> keys))
                 .orElse(List.of());
+    }
+
+    private StateDescription describe(String store) {
+        return Objects.requireNonNull(recorded.descriptions().get(store));
+    }
+
+    private StoredKey storedKey(String input, String store) {
+        Supplier<Serde<?>> defaults = Suppliers.memoize(() -> Objects.requireNonNull(defaultKeys.get()));
+        Optional<Deserializer<?>> ofSource = topology.sources().stream()
+                .filter(source -> source.names(input, applicationId) || source.matches(input))
+                .findFirst()
+                .map(SourceNode::keyDeserializer);
+        Serde<?> ofStore = Objects.requireNonNull(topology.stores().get(store)).builder()
+                        instanceof SpecifiedStoreBuilder<?> builder
+                ? builder.spec().keySerde()
+                : null;
+        return new StoredKey(
+                input,
+                () -> ofSource.orElseGet(() -> defaults.get().deserializer()),
+                describe(store).topic(),
+                () -> (ofStore == null ? defaults.get() : ofStore).serializer());
     }
 
     /** Returns the offset from which records replace rows that no restore has handed to the task. */

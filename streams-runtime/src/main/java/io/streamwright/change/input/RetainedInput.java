@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -178,19 +179,23 @@ public final class RetainedInput {
     private MissingKeys missingAmong(KeyIndex keys) {
         var missing = new BitSet();
         missing.set(0, keys.size());
+        var hasUnreadable = new AtomicBoolean();
         scan(startOffset, endOffset, record -> {
             int index = keys.indexOf(record);
             if (index >= 0) {
                 missing.clear(index);
+            } else if (index == KeyIndex.UNREADABLE) {
+                hasUnreadable.set(true);
             }
             return !missing.isEmpty();
         });
         if (missing.isEmpty()) {
             return MissingKeys.NONE;
         }
-        // A store's serde may give the keys other bytes, such as another schema id.
+        // Without the serdes, a command cannot know that the store gives the keys other bytes, such as another schema
+        // id.
         boolean sharesNoKey = missing.cardinality() == keys.size() && hasRecordIn(startOffset, offset);
-        return sharesNoKey ? MissingKeys.UNKNOWN : MissingKeys.SOME;
+        return sharesNoKey || hasUnreadable.get() ? MissingKeys.UNKNOWN : MissingKeys.SOME;
     }
 
     /** Returns the first removal from the offset on, unless the cleaner can have taken only markers and aborted records. */

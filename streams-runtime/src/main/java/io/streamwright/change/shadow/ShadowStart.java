@@ -286,7 +286,8 @@ public final class ShadowStart {
                 ? InputReaders.of(topology, layout, names.id()).uses().rowKeySet()
                 : Sets.difference(
                         restored.flatMap(ShadowRecord.Beginning::partialInputs).orElse(Set.of()),
-                        new LiveReaders(topology, layout, names.id(), RecordedState.EMPTY).inputsWithoutState());
+                        new LiveReaders(topology, layout, names.id(), RecordedState.EMPTY, () -> null)
+                                .inputsWithoutState());
         return new ShadowRecord.Beginning(
                 rewind,
                 starts.values().stream().anyMatch(start -> start > 0),

@@ -93,7 +93,12 @@ public record ExpiredOffsetsCheck(EngineLog log, String groupId, OffsetHistory h
         if (consumed.isEmpty()) {
             return;
         }
-        List<String> atRisk = Maps.filterValues(log.topics().endOffsets(consumed), end -> end > 0).keySet().stream()
+        Map<TopicPartition, Long> starts = log.topics().startOffsets(consumed);
+        List<String> atRisk = Maps.filterEntries(
+                        log.topics().endOffsets(consumed),
+                        end -> end.getValue() > starts.getOrDefault(end.getKey(), 0L))
+                .keySet()
+                .stream()
                 .map(TopicPartition::toString)
                 .sorted()
                 .toList();

@@ -460,9 +460,14 @@ final class CompactedInputTest {
         assertThat(total("out")).isEqualTo(remedy.equals("accept") ? "120" : "100");
     }
 
-    @Test
-    void onlyReplacedRecordsAreCompactedWhileStopped_tableRunsOn() throws InterruptedException {
-        topology = sumOfTable("none");
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "ANN"})
+    void onlyReplacedRecordsAreCompactedWhileStopped_tableRunsOn(String storedKey) throws InterruptedException {
+        topology = sumOfTable(
+                "none",
+                Serdes.serdeFrom(
+                        Serdes.String().serializer(),
+                        (_, key) -> new String(key, StandardCharsets.UTF_8).replace("ann", storedKey)));
         run();
         harness.write("in", "bob", null);
         harness.write("in", "bob", "21");
@@ -856,7 +861,8 @@ final class CompactedInputTest {
                 blueprint,
                 layout,
                 "app",
-                new DeploymentTopic(harness.log(), "app").read().deployment().state());
+                new DeploymentTopic(harness.log(), "app").read().deployment().state(),
+                Serdes::String);
         return new InputWatch(() -> readers, log, clock, background, new InputWatch.Listener() {
             @Override
             public void onMissed(InputLoss loss) {}
