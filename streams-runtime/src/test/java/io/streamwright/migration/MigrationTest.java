@@ -131,7 +131,7 @@ final class MigrationTest {
                         io.streamwright.migration.before.Till::addTo,
                         io.streamwright.migration.after.Till::addTo,
                         Set.of("purchases", "payments", "names", "orders", "cities"),
-                        Set.of("visits", "sent"),
+                        Set.of("visits", "sent", "checksums"),
                         Set.of("turnover", "turnover-at-close", "paid", "bought")));
     }
 

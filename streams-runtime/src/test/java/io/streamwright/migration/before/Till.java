@@ -3,6 +3,7 @@ package io.streamwright.migration.before;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.kstream.JoinWindows;
@@ -15,7 +16,7 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.state.Stores;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** A till's topology: customer visits, final turnovers, and paid purchases with their customers. */
+/** A till's topology: customer visits, final turnovers, paid purchases with their customers, and a checksum of each customer's orders. */
 public final class Till {
     private static final Duration TEN = Duration.ofSeconds(10);
 
@@ -70,5 +71,13 @@ public final class Till {
         orders.join(cities, customer -> customer, (customer, city) -> customer + " in " + city, Materialized.as("sent"))
                 .toStream()
                 .to(prefix + "sent");
+        orders.groupBy((order, customer) -> KeyValue.pair(customer, order))
+                .aggregate(
+                        () -> "0",
+                        (customer, order, sum) -> String.valueOf(Integer.parseInt(sum) + order.hashCode() % 1_000),
+                        (customer, order, sum) -> String.valueOf(Integer.parseInt(sum) - order.hashCode() % 1_000),
+                        Materialized.as("checksums"))
+                .toStream()
+                .to(prefix + "checksums");
     }
 }
