@@ -27,7 +27,7 @@ public interface OperatorClock {
      */
     long observe(long timestamp);
 
-    /** Returns an observed timestamp; for one that stream time does not follow, the newest one that it does. */
+    /** Returns an observed timestamp, or the stream time, if only that timestamp is ahead of the wall clock. */
     long timeOf(long observedTimestamp);
 
     /** Returns whether stream time waits for older records before it follows those that the operator has observed. */

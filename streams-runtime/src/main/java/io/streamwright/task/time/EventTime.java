@@ -128,7 +128,14 @@ public final class EventTime implements TableGate.Upstream {
     /** Resets all times to their committed values, and initializes the operators. The queues must have been reset. */
     public void rewind(OffsetValues saved, Runnable initOperators) {
         clocks.rewind(saved);
-        clocks.horizon.rewind(saved, partitionTimeMs(), monitor.clock);
+        clocks.horizon.rewind(
+                saved,
+                partitionTimeMs(),
+                monitor.clock,
+                timestamp -> ahead.values().stream()
+                        .findAny()
+                        .filter(rule -> rule.isAhead(timestamp))
+                        .isPresent());
         ahead.forEach((queue, rule) -> rule.rewind(queue.partitionTime()));
         followLayout(saved);
         outputs = layout.outputs(task).stream()
@@ -371,7 +378,7 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Returns whether a record that comes from no input queue would advance the task's time beyond the wall clock. */
     public boolean isAhead(long timestamp) {
-        return timestamp > partitionTimeMs() && ahead.values().stream().anyMatch(rule -> rule.isAhead(timestamp));
+        return timestamp > partitionTimeMs() && clocks.horizon.isAhead(timestamp);
     }
 
     /** Keeps the operators' times from following a record that is ahead of the wall clock. */

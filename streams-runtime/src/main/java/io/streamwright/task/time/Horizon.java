@@ -8,6 +8,7 @@ import io.streamwright.task.input.OffsetValues;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class Horizon {
     /** Null in a task without time. */
     private @Nullable Clock clock;
 
+    private LongPredicate isAhead = _ -> false;
     private long heldMs = UNKNOWN;
     private long rewoundToMs = UNKNOWN;
     private boolean hasLogged;
@@ -52,6 +54,11 @@ final class Horizon {
     /** Returns the highest timestamp that time has not followed; {@link Watermark#UNKNOWN} once the partitions have passed it. */
     long heldMs() {
         return heldMs;
+    }
+
+    /** Returns whether a timestamp is further ahead of the wall clock than time may follow it. */
+    boolean isAhead(long timestamp) {
+        return isAhead.test(timestamp);
     }
 
     boolean holds() {
@@ -94,7 +101,8 @@ final class Horizon {
         }
     }
 
-    void rewind(OffsetValues saved, long partitionTimeMs, Clock wallClock) {
+    void rewind(OffsetValues saved, long partitionTimeMs, Clock wallClock, LongPredicate rule) {
+        isAhead = rule;
         clock = wallClock;
         heldMs = saved.get(KEY);
         rewoundToMs = partitionTimeMs;

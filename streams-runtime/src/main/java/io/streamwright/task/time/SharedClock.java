@@ -134,7 +134,9 @@ final class SharedClock implements OperatorClock {
 
     @Override
     public long timeOf(long observedTimestamp) {
-        return Math.min(observedTimestamp, Math.max(0, newestMs));
+        boolean isOutlier =
+                observedTimestamp > timeMs && task.horizon.isAhead(observedTimestamp) && !task.horizon.isAhead(timeMs);
+        return isOutlier ? Math.max(0, timeMs) : observedTimestamp;
     }
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */
