@@ -1,15 +1,15 @@
 package io.streamwright.change.replay;
 
-import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TableRows;
-import io.streamwright.topology.Tables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A {@code groupBy} of a table whose rows can be computed from those of the nearest stores before it. Immutable.
@@ -55,7 +56,7 @@ record Grouping(
         List<TableOperator> stored = new ArrayList<>();
         if (any.rows().isEmpty()
                 || any.usesState()
-                || !addNearestStored(topology.tables().parentsOf(any).getFirst(), topology.tables(), stored)) {
+                || !addNearestStored(topology.tables().parentsOf(any).getFirst(), topology, stored)) {
             return Optional.empty();
         }
         Map<String, String> storeByNode = stored.stream()
@@ -78,24 +79,25 @@ record Grouping(
     }
 
     /** Returns false if one update can reach both sides of a join, which then sends its result on its own. */
-    private static boolean addNearestStored(TableOperator table, Tables tables, List<TableOperator> stored) {
+    private static boolean addNearestStored(TableOperator table, Blueprint topology, List<TableOperator> stored) {
         if (table.store().isPresent()) {
             return stored.add(table);
         }
-        List<TableOperator> parents = tables.parentsOf(table);
+        List<TableOperator> parents = topology.tables().parentsOf(table);
         boolean isComputed = table.kind() == Kind.TRANSFORMATION
                 || (table.kind() == Kind.JOIN
-                        && Collections.disjoint(inTask(parents.getFirst(), tables), inTask(parents.getLast(), tables)));
-        return isComputed && parents.stream().allMatch(parent -> addNearestStored(parent, tables, stored));
+                        && Collections.disjoint(
+                                inTask(parents.getFirst(), topology), inTask(parents.getLast(), topology)));
+        return isComputed && parents.stream().allMatch(parent -> addNearestStored(parent, topology, stored));
     }
 
-    /** Returns a table, and those from which it derives without a topic between. */
-    private static Set<TableOperator> inTask(TableOperator last, Tables tables) {
-        return ImmutableSet.copyOf(Traverser.<TableOperator>forGraph(
-                        table -> table.topics().isPresent() || table.kind() == Kind.FOREIGN_KEY_JOIN
-                                ? List.of()
-                                : tables.parentsOf(table))
-                .breadthFirst(last));
+    /** Returns a table, and those whose updates reach it without a topic between, also as a stream. */
+    private static Set<TableOperator> inTask(TableOperator last, Blueprint topology) {
+        Traverser<String> callers = Traverser.forGraph(
+                node -> Iterables.getOnlyElement(topology.nodes(Set.of(node))).parents());
+        return Streams.stream(callers.breadthFirst(last.node()))
+                .flatMap(node -> Stream.ofNullable(topology.tables().ofNode(node)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the store that serializes its keys, and beside which its notes are. */
