@@ -51,7 +51,9 @@ class ReleasedFillTest {
             reader.readAll().forEach(record -> counts.put(record.key(), record.value()));
         }
         assertThat(counts).isEqualTo(Map.of("city0", 134L, "city1", 133L, "city2", 133L));
-        assertThat(sentRows).hasValue(remainingRows);
+        assertThat(sentRows)
+                .as("the selector also runs once for each row to learn what it adds")
+                .hasValue(remainingRows + CUSTOMERS);
     }
 
     static void writeArchive(Path directory) throws InterruptedException {

@@ -152,12 +152,14 @@ final class SkippedRowsTest {
         try (var _ = open(directory)) {
             run("a", "1", "b", "10", "c", "7");
             fails = (name, value) -> name.equals(function);
-            assertThat(run("b", null, "c", "8")).isEqualTo(18);
+            // The deletion retracts what its row has added, and needs no selector for that.
+            long undeleted = function.equals("selector") ? 0 : 10;
+            assertThat(run("b", null, "c", "8")).isEqualTo(8 + undeleted);
             replay();
-            assertThat(run()).isEqualTo(18);
+            assertThat(run()).isEqualTo(8 + undeleted);
 
             fails = (any, value) -> false;
-            assertThat(run("c", "9")).isEqualTo(20);
+            assertThat(run("c", "9")).isEqualTo(10 + undeleted);
             replay();
 
             assertThat(run()).isEqualTo(10);

@@ -72,7 +72,10 @@ public record OwnTopics(
             if (!isNamedInternal(id, topic) || (isChangelog && consumed.contains(topic))) {
                 continue;
             }
-            if (lists(id, recorded, topic)) {
+            if (lists(id, recorded, topic)
+                    || NoteStores.ownerOf(id, topic)
+                            .filter(deployment.descriptions()::containsKey)
+                            .isPresent()) {
                 found.names.add(topic);
                 continue;
             }

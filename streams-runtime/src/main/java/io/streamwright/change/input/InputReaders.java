@@ -14,6 +14,7 @@ import io.streamwright.control.InputUse;
 import io.streamwright.control.RecordedState;
 import io.streamwright.control.StateDescription;
 import io.streamwright.control.topic.DeploymentTopic;
+import io.streamwright.store.NoteStores;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.StoreNode;
@@ -98,6 +99,8 @@ public record InputReaders(ImmutableTable<String, String, InputUse> uses) {
             String applicationId) {
         Set<String> undescribed = new TreeSet<>(changelogs);
         undescribed.removeAll(DeploymentTopic.engineTopicsOf(applicationId));
+        undescribed.removeIf(
+                topic -> NoteStores.ownerOf(applicationId, topic).isPresent()); // they need what their owners need
         stores.values().stream()
                 .filter(store -> store.isStore() || store.holdsEdits() || store.isOrphaned())
                 .forEach(store -> undescribed.remove(store.topic()));

@@ -2,14 +2,15 @@ package io.streamwright.runtime.offsets;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.control.topic.DeploymentWriter;
+import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.LogErrors;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -82,7 +83,10 @@ public final class ConsumedInputs {
     /** Starts to record the inputs that have got their first offsets. Call it periodically. */
     public synchronized void poll() {
         if (writes.isDone() && !unsettled().isEmpty()) {
-            writes = CompletableFuture.runAsync(this::write, background);
+            writes = BoundedLookup.send(background, () -> {
+                write();
+                return true;
+            });
         }
     }
 
@@ -119,10 +123,9 @@ public final class ConsumedInputs {
     }
 
     private static Map<String, String> union(Map<String, String> earlier, Map<String, String> later) {
-        return ImmutableMap.<String, String>builder()
-                .putAll(earlier)
-                .putAll(later)
-                .buildKeepingLast();
+        Map<String, String> all = new HashMap<>(earlier);
+        all.putAll(later);
+        return Map.copyOf(all);
     }
 
     /** Waits a short time for the last inputs to be recorded. */
