@@ -174,7 +174,10 @@ final class AddedPartitionsOnKafkaTest {
                 .to(out);
         start(repaired.build()).close();
 
-        assertThat(output()).extracting(ConsumerRecord::value).as("the update, and the row for the new output").containsOnly("ab");
+        assertThat(output())
+                .extracting(ConsumerRecord::value)
+                .as("the update, and the row for the new output")
+                .containsOnly("ab");
     }
 
     @Test

@@ -112,7 +112,10 @@ final class Contributions {
         for (TableOperator aggregation : grouping.aggregations()) {
             String build = feed.builds().list(List.of(aggregation.store().orElseThrow()));
             targets.add(new Target(
-                    aggregation, Hashing.murmur3_128().hashString(build, UTF_8).asBytes()));
+                    aggregation,
+                    Hashing.murmur3_128()
+                            .hashString(grouping.keyStore() + "/" + build, UTF_8)
+                            .asBytes()));
         }
         // One format for all, so that equal contributions have equal bytes.
         Target first = targets.getFirst();

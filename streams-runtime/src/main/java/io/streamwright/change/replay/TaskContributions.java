@@ -17,6 +17,7 @@ import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.InputTurns;
 import io.streamwright.task.graph.NodeContext;
 import io.streamwright.task.graph.WorkSource;
+import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.OffsetValues;
 import io.streamwright.task.input.Orders.Hold;
@@ -48,9 +49,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none.
  *
- * <p><b>Invariant: the contributions are valid if the offset of each input that has had records, and can change a row, carries this class's mark.</b> Kafka Streams, a
- * run without the store and a tool that sets offsets all drop the mark, and an edit of an aggregation's rows changes its name. The task then deletes all
- * contributions before it takes input.
+ * <p><b>Invariant: the contributions in a store are valid if its mark is in the offset of each input that has had records and can change a
+ * row.</b> Kafka Streams, a run without that store and a tool that sets offsets all drop the mark, and an edit of an aggregation's rows changes its
+ * name. The task then empties the store before it takes input.
  *
  * <p>Beside its input, it then learns what the present functions give for each row, and deletes the contributions to aggregations that
  * were rebuilt or removed. Confined to the task's thread.
@@ -70,6 +71,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private final Set<String> changingSources = new HashSet<>();
 
     private Function<String, Optional<UnsentUpdates>> skipped = _ -> Optional.empty();
+    private List<Contributions> stale = List.of();
     private boolean areValid;
     private boolean isLearnt;
 
@@ -156,27 +158,38 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     public void restore(OffsetValues committed) {
         close();
         restored = committed;
-        Predicate<TopicPartition> isMarked = input -> committed.get(markOf(input)) != OffsetValues.NONE;
-        areValid = task.queues().stream().anyMatch(queue -> isMarked.test(queue.partition()))
-                && task.queues().stream()
-                        .filter(queue -> changingSources.contains(
-                                task.definition().inputs().get(queue.partition())))
-                        .allMatch(
-                                queue -> isMarked.test(queue.partition()) || queue.partitionTime() == TaskTime.UNKNOWN);
+        // An unfinished sweep has left the contributions of removed aggregations, which may now have come back.
+        boolean mayHaveLeftovers =
+                committed.get(LEARNT) == OffsetValues.NONE && committed.get(LEARNING) != fingerprint();
+        stale = all.stream()
+                .filter(contributions -> mayHaveLeftovers || !isMarkedIn(committed, contributions))
+                .toList();
+        areValid = stale.isEmpty();
         isLearnt = areValid && committed.get(LEARNT) == fingerprint();
         scanIndex = isResuming() ? (int) committed.get(SCAN, 0) : 0;
         scan = null;
         sweep = null;
     }
 
+    private boolean isMarkedIn(OffsetValues committed, Contributions contributions) {
+        Predicate<InputQueue> isMarked =
+                queue -> committed.get(markOf(queue.partition(), contributions)) != OffsetValues.NONE;
+        return task.queues().stream().anyMatch(isMarked)
+                && task.queues().stream()
+                        .filter(queue -> changingSources.contains(
+                                task.definition().inputs().get(queue.partition())))
+                        .allMatch(isMarked.or(queue -> queue.partitionTime() == TaskTime.UNKNOWN));
+    }
+
     private boolean isResuming() {
-        return areValid && restored.get(LEARNING) == fingerprint();
+        return areValid && restored.get(LEARNING) == fingerprint() && restored.get(SCAN) != OffsetValues.NONE;
     }
 
     /** An internal topic keeps its mark under another application id. */
-    private String markOf(TopicPartition input) {
+    private String markOf(TopicPartition input, Contributions contributions) {
         String id = task.context().environment().applicationId() + "-";
-        return markPrefix.get() + (input.topic().startsWith(id) ? input.topic().substring(id.length()) : input.topic());
+        return markPrefix.get() + contributions.grouping.keyStore() + "/"
+                + (input.topic().startsWith(id) ? input.topic().substring(id.length()) : input.topic());
     }
 
     private long fingerprint() {
@@ -188,11 +201,13 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         if (!areValid) {
             return;
         }
-        saved.put(markOf(input), 1);
+        all.forEach(contributions -> saved.put(markOf(input, contributions), 1));
         if (isLearnt) {
             saved.put(LEARNT, fingerprint());
-        } else if (scan != null) {
-            saved.put(LEARNING, fingerprint());
+            return;
+        }
+        saved.put(LEARNING, fingerprint());
+        if (scan != null) {
             saved.put(SCAN, scanIndex);
             scan.save(saved);
         }
@@ -200,7 +215,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
 
     /** Corrects the merged metadata of tasks whose keys another one takes over: it must look at all rows unless all of them had. */
     public static void keepCommonProgress(List<OffsetValues> sources, OffsetValues merged) {
-        merged.remove(LEARNING);
+        merged.remove(SCAN);
         if (sources.stream().anyMatch(source -> source.get(LEARNT) != merged.get(LEARNT))) {
             merged.remove(LEARNT);
         }
@@ -233,7 +248,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
             return Unit.STEP;
         }
         if (sweep == null) {
-            sweep = new Sweep(key -> all.stream().anyMatch(contributions -> contributions.owns(key)));
+            sweep = new Sweep(all, key -> all.stream().anyMatch(contributions -> contributions.owns(key)));
         }
         isLearnt = !sweep.next();
         return Unit.LEFT_OUT;
@@ -300,7 +315,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         @Override
         public boolean holdsInput() {
             if (!areValid && sweep == null) {
-                sweep = new Sweep(_ -> false);
+                sweep = new Sweep(stale, _ -> false);
                 if (!sweep.hasNext()) {
                     begin();
                 }
@@ -327,13 +342,14 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     /** One pass over the stored contributions, which deletes those that it should not keep. It keeps no iterator open. */
     private final class Sweep {
         private final Predicate<Bytes> keeps;
-        private final Queue<KeyValueStore<Bytes, byte[]>> stores = new ArrayDeque<>(
-                all.stream().map(Contributions::store).distinct().toList());
+        private final Queue<KeyValueStore<Bytes, byte[]>> stores;
         private final Queue<Bytes> batch = new ArrayDeque<>();
 
         private @Nullable Bytes from;
 
-        Sweep(Predicate<Bytes> keeps) {
+        Sweep(List<Contributions> owners, Predicate<Bytes> keeps) {
+            this.stores = new ArrayDeque<>(
+                    owners.stream().map(Contributions::store).distinct().toList());
             this.keeps = keeps;
         }
 

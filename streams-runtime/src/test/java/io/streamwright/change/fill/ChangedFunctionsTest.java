@@ -183,6 +183,16 @@ final class ChangedFunctionsTest extends OutputsFixture {
     }
 
     @Test
+    void rowsChangeWhileAnotherStoreHasTheirContributions_staleOnesAreNotUsed() {
+        run(converted(() -> 2), "a=10", "b=20");
+        run(total(orders -> orders.mapValues(amount -> 2 * amount, Materialized.as("converted"))), "a=11");
+
+        run(converted(() -> 2), "a=");
+
+        assertExactly("{all=40}");
+    }
+
+    @Test
     void rowsChangeInARunWithoutTheStore_staleContributionsAreNotUsed() {
         run(converted(() -> 2), "a=10", "b=20", "c=30");
         app.changeSetting("dsl.pure.functions", true);
