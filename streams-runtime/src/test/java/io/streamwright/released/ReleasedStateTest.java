@@ -163,13 +163,13 @@ class ReleasedStateTest {
         assertOutputs(address, expected);
     }
 
-    /** Returns the end offsets of the stores' changelogs and of the tables' outputs. */
+    /** Returns the end offsets of the changelogs of the user's stores, and of the tables' outputs. */
     private static Map<TopicPartition, Long> endsOfTableTopics(String address) {
         try (EngineLog log = LogProviders.open(address, Map.of())) {
             return log.topics()
                     .endOffsets(log.topics().names().stream()
                             .filter(topic -> topic.endsWith("-changelog") || TABLE_OUTPUTS.contains(topic))
-                            .filter(topic -> !topic.startsWith("released-streamwright-"))
+                            .filter(topic -> !topic.contains("-streamwright-"))
                             .flatMap(topic -> Stream.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)))
                             .toList());
         }
