@@ -17,6 +17,7 @@ import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.store.NoteStores;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.HeldData;
@@ -29,6 +30,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -438,7 +440,8 @@ public final class SavepointEdit implements AutoCloseable {
             }
             if (!described.containsValue(topic)
                     && !manifest.edits().containsValue(topic)
-                    && !manifest.holdsReplays(topic)) {
+                    && !manifest.holdsReplays(topic)
+                    && !NoteStores.isChangelog(topic.name())) {
                 images.add(plainImage(topic, RowKind.TABLE));
             }
         }
@@ -453,14 +456,36 @@ public final class SavepointEdit implements AutoCloseable {
                 unemitted.noteUnforwarded(image);
             }
         }
+        // A forwarded deletion needs the notes of its row, and then deletes them.
+        for (SavedTopic topic : forwards ? List.<SavedTopic>of() : manifest.topics(Role.CHANGELOG)) {
+            NoteStores.ownerOf(manifest.applicationId(), topic.name())
+                    .ifPresent(owner -> counts.put(
+                            topic.name(),
+                            eraseNotes(
+                                    topic,
+                                    described.containsKey(owner) ? image(owner) : plainImage(topic, RowKind.TABLE),
+                                    key)));
+        }
         manifest.topics().stream()
                 .filter(manifest::holdsReplays)
                 .forEach(topic -> counts.put(topic.name(), eraseQueued(topic, key)));
         return ImmutableMap.copyOf(Maps.filterValues(counts, count -> count > 0));
     }
 
-    private long eraseQueued(SavedTopic saved, KeyMatch key) {
+    private long eraseNotes(SavedTopic notes, StoreImage owner, KeyMatch key) {
+        return delete(
+                plainImage(notes, RowKind.TABLE),
+                (_, note) -> key.matches(
+                        owner,
+                        new LogRecord(
+                                note.offset(),
+                                note.timestamp(),
+                                NoteStores.ownersKeyIn(Objects.requireNonNull(note.key())),
+                                note.value(),
+                                note.headers())));
+    }
 
+    private long eraseQueued(SavedTopic saved, KeyMatch key) {
         Map<String, StoreImage> sources = new HashMap<>();
         manifest.topics(Role.INPUT).forEach(topic -> sources.put(topic.name(), plainImage(topic, RowKind.RECORDS)));
         manifest.topics(Role.REPARTITION).forEach(topic -> sources.put(topic.name(), image(topic.name())));

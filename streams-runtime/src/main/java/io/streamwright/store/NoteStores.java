@@ -51,6 +51,10 @@ public final class NoteStores {
         return Stream.of(Kind.values()).anyMatch(kind -> name.endsWith(kind.suffix));
     }
 
+    public static boolean isChangelog(String topic) {
+        return Stream.of(Kind.values()).anyMatch(kind -> topic.endsWith(kind.suffix + CHANGELOG));
+    }
+
     /** Returns the store whose notes a topic has, if it is named like such a changelog of the application. */
     public static Optional<String> ownerOf(String applicationId, String topic) {
         int start = applicationId.length() + 1;
