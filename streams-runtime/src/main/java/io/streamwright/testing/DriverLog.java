@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.EngineLog;
@@ -15,6 +16,7 @@ import io.streamwright.log.embedded.coordinator.CoordinatorLimits;
 import io.streamwright.log.embedded.execution.LogLimits;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import io.streamwright.loop.Clock;
+import io.streamwright.store.NoteStores;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -195,9 +197,9 @@ final class DriverLog implements AutoCloseable {
                         new RecordHeaders(record.headers())));
     }
 
-    /** Returns the topics that the application ever wrote to. */
+    /** Returns the topics that the application ever wrote to, except the notes of its aggregations, which no test for Kafka Streams expects. */
     Set<String> producedTopics() {
-        return Collections.unmodifiableSet(produced.keySet());
+        return Collections.unmodifiableSet(Sets.filter(produced.keySet(), topic -> !NoteStores.isChangelog(topic)));
     }
 
     /** Returns the unread committed output of a topic, or null if it never had any. */

@@ -59,6 +59,9 @@ final class DriverComparison {
     private String format = "DEFAULT";
     private boolean evictsAndCrashes;
 
+    /** Its transformer reads the record's timestamp, so Kafka Streams subtracts other values than it has added. */
+    private boolean computesOldValues;
+
     /** For a fixture of {@link Topologies}. */
     DriverComparison(String topology, Path directory, String cacheBytes, String optimization) {
         this.ours = Topologies.all().get(topology);
@@ -68,6 +71,7 @@ final class DriverComparison {
         this.optimization = optimization;
         this.isOfStreamJoins = StreamJoinTopologies.all().containsKey(topology);
         this.isExact = !UNMATCHED.contains(topology);
+        this.computesOldValues = topology.equals("groups of transformed tables");
     }
 
     /** For a topology given once for each library. */
@@ -122,6 +126,9 @@ final class DriverComparison {
         ours.accept(builder);
         Seen seen = new Seen(isExact, format.equals("HEADERS"));
         Properties settings = settings("ours");
+        if (computesOldValues) {
+            settings.setProperty("dsl.pure.functions", "true");
+        }
         if (evictsAndCrashes) {
             settings.setProperty("state.memory.max.bytes", "2000");
         }
