@@ -52,8 +52,8 @@ class ReleasedFillTest {
         }
         assertThat(counts).isEqualTo(Map.of("city0", 134L, "city1", 133L, "city2", 133L));
         assertThat(sentRows)
-                .as("the selector also runs once for each row to learn what it adds")
-                .hasValue(remainingRows + CUSTOMERS);
+                .as("the selector also runs for each row that was sent, to learn what it has added")
+                .hasValue(CUSTOMERS);
     }
 
     static void writeArchive(Path directory) throws InterruptedException {

@@ -55,13 +55,13 @@ final class PartialResetTest extends OutputsFixture {
     }
 
     @Test
-    void tableGetsANewOutput_warnsThatItIsNotFilled() {
+    void tableGetsANewOutput_itGetsTheRows() {
         run((orders, others) -> {}, "o1=1");
 
         resetOnly("app-others-changelog");
         run(ORDERS);
 
-        assertThat(warnings).anyMatch(line -> line.endsWith(MEND));
+        assertExactly("{o1=1}");
     }
 
     @ParameterizedTest

@@ -72,8 +72,6 @@ final class FillRouter implements Router, SentRows {
     /** Whether it comes from a racing table that has no old row for it. */
     private boolean lacksOldRow;
 
-    private long deliveries;
-
     FillRouter(
             FillPlan plan,
             Set<String> racingStores,
@@ -232,7 +230,6 @@ final class FillRouter implements Router, SentRows {
             String node,
             Record<@Nullable Object, @Nullable Object> record,
             Consumer<Record<@Nullable Object, @Nullable Object>> process) {
-        deliveries++;
         if (skipped.contains(node)) {
             return;
         }
@@ -318,12 +315,12 @@ final class FillRouter implements Router, SentRows {
             return;
         }
         boolean outer = lacksOldRow;
-        long before = deliveries;
+        long before = nodes.forwardedBy(node);
         lacksOldRow = true;
         try {
             process.accept(update);
             store.ifPresent(_ -> nodes.flushCache(node));
-            if (store.map(rows -> !rows.lists(key)).orElse(deliveries == before)) {
+            if (store.map(rows -> !rows.lists(key)).orElse(nodes.forwardedBy(node) == before)) {
                 nodes.forward(node, new Record<>(key, new Change<>(null, null), update.timestamp(), update.headers()));
             }
         } finally {

@@ -316,7 +316,7 @@ final class Contributions {
     void learn(Object key, Supplier<@Nullable ValueAndTimestamp<Object>> rows, @Nullable UnsentUpdates skipped) {
         byte[] id = idOf(key);
         List<Target> unknown = targets.stream()
-                .filter(target -> store().get(target.keyOf(id)) == null)
+                .filter(target -> store().get(target.keyOf(id)) == null && !fill.withholds(target.aggregation, key))
                 .filter(target -> skipped == null || !skipped.hasNote(key, target.aggregation))
                 .toList();
         byte[] present = unknown.isEmpty() ? null : tryOut(key, id, rows);

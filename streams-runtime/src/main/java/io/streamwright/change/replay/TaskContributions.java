@@ -120,9 +120,12 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
             return Optional.empty();
         }
         var own = new TaskContributions(task, feed.edits());
+        // A fill may run before it gets a turn.
+        Clearing clearing = own.new Clearing();
         for (Grouping grouping : feed.groupings()) {
             if (stores.contains(NoteStores.Kind.CONTRIBUTIONS.storeOf(grouping.keyStore()))) {
-                var contributions = new Contributions(grouping, feed, task, fill.orElseThrow(), () -> own.areValid);
+                var contributions =
+                        new Contributions(grouping, feed, task, fill.orElseThrow(), () -> !clearing.holdsInput());
                 contributions.connect();
                 own.all.add(contributions);
                 grouping.rows().keyStores().forEach(store -> own.scans.add(new Rows(contributions, store)));
@@ -133,7 +136,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         }
         own.changingSources.addAll(new Flow(feed.topology).to(own.writersOfRows()));
         task.addKeeper(own);
-        task.addSource(own.new Clearing());
+        task.addSource(clearing);
         task.addSource(own);
         return Optional.of(own);
     }

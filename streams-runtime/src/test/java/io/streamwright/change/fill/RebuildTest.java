@@ -329,7 +329,7 @@ final class RebuildTest extends VersionsFixture {
         });
 
         assertThat(warnings.contains("has the rows of another operator if")).isEqualTo(!isDerived);
-        assertThat(table("b")).isEqualTo(isDerived ? "{o1=bob ann}" : "{}");
+        assertThat(table("b")).isEqualTo("{o1=bob ann}");
     }
 
     @Test
@@ -806,16 +806,18 @@ final class RebuildTest extends VersionsFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"tea", "jam"})
-    void groupingChangesWithoutARename_subtractionWarnsOnce(String other) {
+    void groupingThatIsDeclaredPureChanges_subtractionWarnsOnce(String other) {
         harness.write("events", "e1", "Tea", "e2", "Tea", "e3", other);
         Function<UnaryOperator<String>, Consumer<StreamsBuilder>> version =
                 group -> builder -> builder.<String, String>table("events")
                         .groupBy((id, product) -> KeyValue.pair(group.apply(product), id))
                         .count(Materialized.as("counts"));
-        run(version.apply(product -> product));
+        run(version.apply(product -> product), "dsl.pure.functions", "true");
         harness.write("events", "e1", null, "e2", null);
 
-        assertThat(Warnings.of(AggregateTable.class, () -> run(version.apply(Ascii::toLowerCase))))
+        assertThat(Warnings.of(
+                        AggregateTable.class,
+                        () -> run(version.apply(Ascii::toLowerCase), "dsl.pure.functions", "true")))
                 .singleElement()
                 .asString()
                 .contains("store counts subtracts a row from a group that has none", "Rename");
