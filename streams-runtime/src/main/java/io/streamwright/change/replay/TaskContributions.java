@@ -343,7 +343,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     }
 
     /** One pass over the stored contributions, which deletes those that it should not keep. It keeps no iterator open. */
-    private final class Sweep {
+    private static final class Sweep {
         private final Predicate<Bytes> keeps;
         private final Queue<KeyValueStore<Bytes, byte[]>> stores;
         private final Queue<Bytes> batch = new ArrayDeque<>();
