@@ -716,8 +716,11 @@ final class FillTest {
         var calls = new AtomicInteger();
         Views after = joined.and(app -> count(app.others, "another")).and(counting(calls::incrementAndGet));
 
+        // Learning what the rows have added would call the selector too.
         List<String> warnings = Warnings.of(
-                DeploymentReport.class, () -> assertThatCode(() -> run(after)).doesNotThrowAnyException());
+                DeploymentReport.class,
+                () -> assertThatCode(() -> run(after, "dsl.pure.functions", "true"))
+                        .doesNotThrowAnyException());
 
         assertThat(warnings).anyMatch(line -> line.contains("store another keeps its rows"));
         assertThat(calls.get()).isLessThan(43).isGreaterThanOrEqualTo(43 - committed);
