@@ -250,8 +250,8 @@ public class TransactionalStore implements StoreBytes {
     }
 
     @Override
-    public long expiryLimitMs(long timeMs) {
-        return current.expiryLimitMs(timeMs);
+    public long expiryLimitMs(long timeMs, long storedMs) {
+        return current.expiryLimitMs(name, timeMs, storedMs);
     }
 
     @Override

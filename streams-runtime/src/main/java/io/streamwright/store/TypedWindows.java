@@ -326,7 +326,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         long changedMs = binding.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {
-            long leadMs = Math.max(0, LongMath.saturatedSubtract(after.observedMs(), bytes.expiryLimitMs(timeMs)));
+            long keptMs = layout().retentionStartMs(header) - layout().firstLiveMs(header);
+            long limitMs = bytes.expiryLimitMs(timeMs, header.observedMs() - keptMs);
+            long leadMs = Math.max(0, LongMath.saturatedSubtract(after.observedMs(), limitMs));
             long neededMs = Math.min(retainedFromMs, layout().retentionStartMs(after) - leadMs);
             long fromMs = Math.max(neededMs, layout().firstLiveMs(header));
             after = after.retainingFrom(fromMs < layout().retentionStartMs(after) ? fromMs : WindowHeader.NOT_RETAINED)

@@ -79,6 +79,18 @@ class ClockAheadInOwnStoresTest {
 
     @ParameterizedTest
     @EnumSource
+    void entriesLagTheirRecords_oneThatIsAheadLetsNoneExpire(Place place) throws InterruptedException {
+        IntToLongFunction uploaded = minute -> past(minute + 15);
+        write("device", 0, 4, this::past, uploaded);
+        write("ahead", 3, 4, _ -> nowMs + 50 * MINUTE_MS, uploaded);
+        assertThat(minutesOf("device", place, false)).containsExactly(0, 1, 2, 3);
+
+        write("device", 4, 7, this::past, uploaded);
+        assertThat(minutesOf("device", place, false)).containsExactly(2, 3, 4, 5, 6);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void allRecordsAreForecasts_theyExpire(Place place) throws InterruptedException {
         IntToLongFunction forecast = minute -> nowMs + (60 + minute) * MINUTE_MS;
         write("forecast", 0, 10, forecast, forecast);

@@ -399,19 +399,82 @@ class ClockAheadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "WINDOWS, one task, 10",
+        "WINDOWS, one task, 0",
+        "WINDOWS, repartition, 10",
+        "WINDOWS, repartition, 0",
+        "SUPPRESSED, own topic, 10",
+        "LEFT_JOIN, one task, 10",
+        "SESSIONS, repartition, 10",
+        "JOIN_WITH_GRACE, one task, 10",
+        "VERSIONED_TABLE, repartition, 10"
+    })
+    void filterKeepsRecordsThatLagTheRest_oneThatIsAheadChangesNoResult(Shape shape, String way, int before)
+            throws InterruptedException {
+        assertThat(resultsOfLaggingDevices(shape, way, before, 3))
+                .isNotEmpty()
+                .isEqualTo(resultsOfLaggingDevices(shape, way, before, 0));
+    }
+
+    private Map<String, String> resultsOfLaggingDevices(Shape shape, String way, int before, int recordsAhead)
+            throws InterruptedException {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        KStream<String, String> kept =
+                builder.<String, String>stream(id + "-in").filter((key, _) -> !key.startsWith("other"));
+        shape.results.apply(through(way, kept, builder, id)).to(id + "-out");
+        Topology topology = builder.build();
+        IntToLongFunction lagging = n -> punctual(n) - 30 * MINUTE_MS;
+
+        write(id, "other", 0, 10, this::punctual);
+        write(id, "device", 0, before, lagging);
+        write(id, "ahead", 0, recordsAhead, n -> nowMs + 50 * MINUTE_MS + n);
+        run(topology, id);
+        write(id, "other", 10, 11, this::punctual);
+        write(id, "ahead", 0, recordsAhead, n -> nowMs + 51 * MINUTE_MS + n);
+        write(id, "device", before, 60, lagging);
+        run(topology, id);
+        return results(id, "device");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one task", "repartition"})
+    void filterKeepsOnlyForecasts_theyCloseWindowsAfterAnHour_alsoWithRestarts(String way) throws InterruptedException {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        KStream<String, String> kept =
+                builder.<String, String>stream(id + "-in").filter((key, _) -> !key.startsWith("other"));
+        Shape.FINAL_WINDOWS.results.apply(through(way, kept, builder, id)).to(id + "-out");
+        Topology topology = builder.build();
+        write(id, "device", 0, 1, _ -> startMs - 180 * MINUTE_MS);
+        write(id, "other", 0, 1, _ -> startMs - 60 * MINUTE_MS);
+        write(id, "forecast", 0, 1, _ -> nowMs + 600 * MINUTE_MS);
+        run(topology, id);
+        assertThat(counted(id, "device")).isZero();
+
+        write(id, "other", 1, 2, _ -> startMs);
+        write(id, "forecast", 1, 2, _ -> nowMs + 601 * MINUTE_MS);
+        run(topology, id);
+
+        assertThat(counted(id, "device")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
     @CsvSource({"one task, 1", "repartition, 1", "repartition, 2", "own topic, 1"})
-    void onlyRecordsThatAreAheadPass_theyCloseWindowsByTheTimeOfTheirWriter(String way, int partitions)
+    void onlyRecordsThatAreAheadPass_theyCloseWindowsAtThePaceOfTheirPartition(String way, int partitions)
             throws InterruptedException {
         String id = create(partitions);
         var builder = new StreamsBuilder();
         KStream<String, String> kept =
                 builder.<String, String>stream(id + "-in").filter((key, _) -> !key.startsWith("other"));
-        KStream<String, String> arrived = way.equals("one task") ? kept : through(way, kept, builder, id);
         Shape.FINAL_WINDOWS
                 .results
-                .apply(arrived.filter((_, value) -> value != null))
+                .apply(through(way, kept, builder, id).filter((_, value) -> value != null))
                 .to(id + "-out");
         write(id, "device", 0, 1, this::punctual);
+        write(id, "other", 0, 4, _ -> punctual(0));
+        write(id, "ahead", 0, 4, n -> nowMs + 50 * MINUTE_MS + n);
         write(id, "other", 0, 50, this::punctual);
         write(id, "ahead", 0, 80, n -> nowMs + 50 * MINUTE_MS + n);
 
@@ -461,6 +524,9 @@ class ClockAheadTest {
 
     private KStream<String, String> through(
             String way, KStream<String, String> records, StreamsBuilder builder, String id) {
+        if (way.equals("one task")) {
+            return records;
+        }
         if (way.equals("repartition")) {
             return records.repartition();
         }

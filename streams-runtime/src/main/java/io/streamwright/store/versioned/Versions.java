@@ -81,12 +81,14 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
      *     version; {@code PUT_RETURN_CODE_NOT_PUT} if it is older than the history retention
      */
     long put(byte[] key, byte @Nullable [] value, long timestampMs) {
-        return put(key, value, timestampMs, Math.min(timestampMs, bytes.expiryLimitMs(timestampMs)));
+        VersionedHeader before = header();
+        long limitMs = bytes.expiryLimitMs(timestampMs, before.observedMs());
+        return put(key, value, timestampMs, before, Math.min(timestampMs, limitMs));
     }
 
     /** Restores a changelog record as a version of {@code key}, valid from the record's timestamp. */
     void restore(byte[] key, LogRecord record) {
-        put(key, record.value(), record.timestamp(), storeTimeOf(record));
+        put(key, record.value(), record.timestamp(), header(), storeTimeOf(record));
         PreviousVersion previous = PreviousVersion.in(record.headers());
         if (previous != null && bytes.get(VersionedLayout.version(key, previous.timestampMs())) == null) {
             VersionedHeader header = header();
@@ -103,8 +105,7 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return time == null ? record.timestamp() : Longs.fromByteArray(time.value());
     }
 
-    private long put(byte[] key, byte @Nullable [] value, long timestampMs, long streamTimeMs) {
-        VersionedHeader before = header();
+    private long put(byte[] key, byte @Nullable [] value, long timestampMs, VersionedHeader before, long streamTimeMs) {
         if (timestampMs < horizonMs(before)) {
             return PUT_RETURN_CODE_NOT_PUT;
         }

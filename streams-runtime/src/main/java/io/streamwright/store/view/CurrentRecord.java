@@ -34,8 +34,9 @@ public interface CurrentRecord {
      * Returns the time beyond which a store must not advance when it expires state that older records may still need.
      *
      * @param timeMs the time to which the entry that is being written would advance the store
+     * @param storedMs the store's time so far
      */
-    default long expiryLimitMs(long timeMs) {
+    default long expiryLimitMs(String store, long timeMs, long storedMs) {
         return Long.MAX_VALUE;
     }
 }

@@ -109,7 +109,7 @@ public record SharedBytes(String name, StoreBytes transactional, Owner owner, Ta
     }
 
     @Override
-    public long expiryLimitMs(long timeMs) {
-        return transactional.expiryLimitMs(timeMs);
+    public long expiryLimitMs(long timeMs, long storedMs) {
+        return transactional.expiryLimitMs(timeMs, storedMs);
     }
 }

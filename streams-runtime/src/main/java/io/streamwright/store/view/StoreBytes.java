@@ -107,7 +107,7 @@ public interface StoreBytes {
     }
 
     /** See {@link CurrentRecord#expiryLimitMs}. */
-    default long expiryLimitMs(long timeMs) {
+    default long expiryLimitMs(long timeMs, long storedMs) {
         return Long.MAX_VALUE;
     }
 }

@@ -116,9 +116,9 @@ public final class Cursor implements CurrentRecord {
     }
 
     @Override
-    public long expiryLimitMs(long timeMs) {
+    public long expiryLimitMs(String store, long timeMs, long storedMs) {
         GraphNode node = frame.node;
-        return node == null ? Long.MAX_VALUE : node.time().expiryLimitMs(timeMs, frame.timestamp);
+        return node == null ? Long.MAX_VALUE : node.time().expiryLimitMs(store, timeMs, storedMs, frame.timestamp);
     }
 
     void timestamp(long timestamp) {

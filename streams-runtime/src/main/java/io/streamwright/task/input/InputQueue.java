@@ -111,7 +111,7 @@ public final class InputQueue {
     /**
      * Sets the rule for records that are ahead of the wall clock; null lets the partition time follow every record without a mark.
      *
-     * @param isSource false if only the application writes the topic and it has a watermark. Then the rule applies only to marked records
+     * @param isSource false if only the application writes the topic and it has a watermark. Then the rule only orders marked records
      * @param isOwnTopic whether the application writes the topic, whose records may then have an {@link AheadMark}
      */
     public void judgeAheadBy(@Nullable AheadRecords rule, boolean isSource, boolean isOwnTopic) {
@@ -360,7 +360,7 @@ public final class InputQueue {
                 long judgedMs = ahead == null ? timestamp : ahead.admit(timestamp, queued);
                 long timeMs = judgesUnmarked ? judgedMs : timestamp;
                 if (mark != null) {
-                    timeMs = Math.min(judgedMs, AheadMark.writersTimeMs(mark));
+                    timeMs = Math.min(timestamp, AheadMark.writersTimeMs(mark));
                 }
                 firstBatch.headTimeMs = timeMs;
                 firstBatch.headOrderMs =

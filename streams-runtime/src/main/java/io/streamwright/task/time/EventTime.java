@@ -490,6 +490,9 @@ public final class EventTime implements TableGate.Upstream {
         if (clocks.horizon.holds() && !compact) {
             clocks.nodes().forEach(node -> node.saveTimestamps(saved));
         }
+        if (!compact) {
+            clocks.saveRuns(saved);
+        }
         if (clocks.isCut()) {
             saveOperatorTimes(saved, compact);
         }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the times of a task's operators from following a timestamp that their partitions' time has not followed.
  *
  * <p>Such a timestamp reaches operators not only with its record, but also from caches, buffers and stores. So until the partitions have
- * passed it, a timestamp beyond their time counts as their time. It costs nothing while no record is held back.
+ * passed it, a timestamp beyond their time is held, and advances an operator only as its {@link HeldRun} allows. It costs nothing while no record is held back.
  *
  * <p>Confined to the task's thread.
  */

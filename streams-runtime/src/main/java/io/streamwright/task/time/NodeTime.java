@@ -59,6 +59,7 @@ public final class NodeTime {
     /** Null unless it is a user's processor whose timestamps are judged. */
     private @Nullable OwnTimestamps stamps;
 
+    private HeldRun run;
     private @Nullable SharedClock clock;
     private @Nullable OperatorWork work;
     private boolean feedsTasks;
@@ -93,6 +94,7 @@ public final class NodeTime {
         this.task = task;
         this.name = node.name();
         this.parents = parents;
+        this.run = new HeldRun("node/" + name, new OffsetValues());
         ProcessorNode processor = node instanceof ProcessorNode found ? found : null;
         this.builtIn = processor == null || processor.work().isBuiltIn();
         this.hasStores = processor != null && !processor.stores().isEmpty();
@@ -119,10 +121,12 @@ public final class NodeTime {
     /** Notes a record that has reached the node. */
     public void received(long timestamp) {
         keepForMark();
-        newestMs = Math.max(newestMs, timeOf(timestamp));
+        long timeMs = timeOf(timestamp);
+        // A user's processor may keep only some of its records, so each of its stores has a run of its own.
+        newestMs = Math.max(newestMs, builtIn ? run.admit(timestamp, timeMs, newestMs) : timeMs);
     }
 
-    /** Returns the time that a timestamp stands for at this node. */
+    /** Returns a timestamp, or if that is held back the time of the node's partitions. */
     long timeOf(long timestamp) {
         if (timestamp > task.horizon.fedMs()) {
             return task.horizon.fedMs();
@@ -192,6 +196,7 @@ public final class NodeTime {
     }
 
     void saveTimestamps(OffsetValues saved) {
+        run.save(saved);
         if (stamps != null) {
             stamps.save(saved);
         }
@@ -207,7 +212,8 @@ public final class NodeTime {
         hasForwarded = true;
         long timeMs = timeOfForwarded(timestamp, causeMs);
         if (timeMs < timestamp) {
-            newestForwardedMs = Math.max(newestForwardedMs, builtIn ? timeMs : UNKNOWN); // it tells nothing of a shift
+            // It tells nothing of a shift.
+            newestForwardedMs = Math.max(newestForwardedMs, builtIn ? run.lagging(timeMs) : UNKNOWN);
         } else if (timestamp >= newestForwardedMs) {
             newestForwardedMs = timestamp;
             shiftMs = builtIn ? 0 : timestamp - Math.min(causeMs, newestMs);
@@ -216,7 +222,7 @@ public final class NodeTime {
 
     /** Returns the time up to which the readers of this sink may follow a record. One below the timestamp needs a mark. */
     public long readersTimeOf(long timestamp) {
-        return marksAhead ? timeOf(timestamp) : timestamp;
+        return marksAhead ? run.lagging(timeOf(timestamp)) : timestamp;
     }
 
     private void keepForMark() {
@@ -285,23 +291,29 @@ public final class NodeTime {
     }
 
     /**
-     * Returns the time beyond which the node's stores must not advance when they write an entry for {@code timeMs}.
+     * Returns the time beyond which a store of the node must not advance when it writes an entry for {@code timeMs}.
      *
+     * @param storedMs the store's time so far
      * @param causeMs the timestamp of the record being processed, or the time of the punctuation
      */
-    public long expiryLimitMs(long timeMs, long causeMs) {
+    public long expiryLimitMs(String store, long timeMs, long storedMs, long causeMs) {
         task.decideWaits();
         if (task.standsStill()) {
             return UNKNOWN;
-        }
-        if (storeWaits) {
-            return storeTimeMs;
         }
         if (!builtIn && task.horizon.hasRule()) {
             // A user's processor may take the time from a value. It may also file all entries under times to come,
             // which must still expire.
             boolean isAhead = timeMs > newestMs && (timeOf(timeMs) < timeMs || task.horizon.isAhead(timeMs));
-            return isAhead ? Math.max(newestMs, timeOf(causeMs)) : timeMs;
+            long reachedMs = storeWaits ? storeTimeMs : Math.max(newestMs, timeOf(causeMs));
+            if (isAhead) {
+                return task.runOf(store).admit(timeMs, reachedMs, storedMs);
+            }
+            task.runOf(store).end();
+            return storeWaits ? Math.min(timeMs, storeTimeMs) : timeMs;
+        }
+        if (storeWaits) {
+            return storeTimeMs;
         }
         if (timeOf(timeMs) < timeMs) {
             return UNKNOWN;
@@ -555,6 +567,7 @@ public final class NodeTime {
 
     void rewind(OffsetValues saved) {
         clock = null;
+        run = new HeldRun("node/" + name, saved);
         punctuates = false;
         usesWallClock = false;
         timers = null;

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -38,6 +39,10 @@ public final class OperatorClocks {
 
     private final Map<String, NodeTime> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
+    private final Set<String> stores;
+
+    /** For the stores that a user's processors write. */
+    private final Map<String, HeldRun> runs = new HashMap<>();
 
     /** Restores the times of each node and clock that a record has reached since the mark. */
     private final List<Runnable> resets = new ArrayList<>();
@@ -67,6 +72,7 @@ public final class OperatorClocks {
 
     /** Creates nodes that follow their records and never pause, as standby and global stores need. */
     public OperatorClocks(SubTopology subTopology) {
+        this.stores = subTopology.stores();
         for (TopologyNode node : subTopology.nodes()) {
             // Time does not follow the backward edge on which a foreign-key join renews subscriptions.
             List<String> parents =
@@ -124,6 +130,14 @@ public final class OperatorClocks {
         long unsavedMs = isBehind ? loggedMs : newestMs;
         return clocks.computeIfAbsent(
                 name, _ -> new SharedClock(this, name, newestMs, unsavedMs, earliestResult, committed));
+    }
+
+    HeldRun runOf(String store) {
+        return runs.computeIfAbsent(store, name -> new HeldRun("store/" + name, committed));
+    }
+
+    void saveRuns(OffsetValues saved) {
+        runs.values().forEach(run -> run.save(saved));
     }
 
     void operatorsChanged() {
@@ -310,6 +324,8 @@ public final class OperatorClocks {
         mayHaveGoneBack = saved.get(TIMES_OMITTED) != OffsetValues.NONE;
         paused = saved.get(PAUSED) != OffsetValues.NONE;
         clocks.clear();
+        runs.clear();
+        stores.forEach(this::runOf); // a commit must keep the run of a store that has had no write since
         nodes.values().forEach(node -> node.rewind(saved));
     }
 }

@@ -34,6 +34,7 @@ final class SharedClock implements OperatorClock {
     private final String key;
     private final LongUnaryOperator earliestResult;
     private final OffsetValues committed;
+    private final HeldRun run;
     private final List<NodeTime> users = new ArrayList<>();
     private final Map<String, Long> notes = new HashMap<>();
 
@@ -67,6 +68,7 @@ final class SharedClock implements OperatorClock {
         this.key = keyOf(name);
         this.earliestResult = earliestResult;
         this.committed = committed;
+        this.run = new HeldRun(key, committed);
         this.newestMs = newestMs;
         this.timeMs = committed.get(key, unsavedMs);
     }
@@ -121,8 +123,13 @@ final class SharedClock implements OperatorClock {
             });
         }
         if (task.horizon.holds()) {
-            users.forEach(user -> newestMs = Math.max(newestMs, user.timeOf(timestamp)));
+            long reachedMs = NONE;
+            for (NodeTime user : users) {
+                reachedMs = Math.max(reachedMs, user.timeOf(timestamp));
+            }
+            newestMs = Math.max(newestMs, run.admit(timestamp, reachedMs, newestMs));
         } else {
+            run.end();
             newestMs = Math.max(newestMs, timestamp);
         }
         task.decideWaits();
@@ -326,6 +333,7 @@ final class SharedClock implements OperatorClock {
         }
         if (withTime && task.horizon.holds()) {
             saved.put(followedKeyOf(store), newestMs);
+            run.save(saved);
         }
         if (sharesNewest && newestMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
             saved.put(TimedNodes.newestKey(lastUser().name), newestMs);

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param <VOut> the results
  */
 final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
-        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> implements Undoable {
+        extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, VOut> implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinStreams.class);
 
     private final StreamJoinWork<K, V1, V2, VOut> work;
@@ -85,9 +85,9 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     }
 
     @Override
-    public void process(Record<@Nullable K, Kept<V>> record) {
+    public void process(Record<@Nullable K, @Nullable V> record) {
         K key = record.key();
-        V value = record.value().value();
+        V value = record.value();
         if (value == null || (key == null && !bounds.keeps(side))) {
             DroppedRecords.report(logger, context(), "a record that is joined with a stream needs a key and a value");
             return;
@@ -99,7 +99,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
         Opened<K, V1, V2, VOther> stores = Objects.requireNonNull(opened, "stores of a join");
 
         if (stores.pending != null) {
-            stores.pending.clock().observe(record.value().streamTimeMs());
+            stores.pending.clock().observe(record.timestamp());
             emitUnmatched();
         }
         boolean isMatched = forwardMatches(record, key, value, stores);
@@ -123,7 +123,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
     }
 
     private boolean forwardMatches(
-            Record<@Nullable K, Kept<V>> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
+            Record<@Nullable K, @Nullable V> record, K key, V value, Opened<K, V1, V2, VOther> stores) {
         JoinSide opposite = side.opposite();
         long fromMs = bounds.fromMs(side, record.timestamp());
 

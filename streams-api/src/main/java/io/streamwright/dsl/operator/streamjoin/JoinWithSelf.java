@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 final class JoinWithSelf<K, V, VOut extends @Nullable Object>
-        extends ContextualProcessor<@Nullable K, Kept<V>, @Nullable K, VOut> implements Undoable {
+        extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, VOut> implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinWithSelf.class);
 
     private final JoinBounds bounds;
@@ -46,15 +46,15 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
     }
 
     @Override
-    public void process(Record<@Nullable K, Kept<V>> record) {
+    public void process(Record<@Nullable K, @Nullable V> record) {
         K key = record.key();
-        V value = record.value().value();
+        V value = record.value();
         if (key == null || value == null) {
             DroppedRecords.report(logger, context(), "a record that is joined with a stream needs a key and a value");
             return;
         }
         KeptRecords<K, V> records = Objects.requireNonNull(store, "store of a join");
-        Record<K, Kept<V>> keyed = record.withKey(key);
+        Record<K, @Nullable V> keyed = record.withKey(key);
         long timestamp = record.timestamp();
         try (WindowStoreIterator<V> others =
                 records.find(key, bounds.fromMs(JoinSide.LEFT, timestamp), bounds.toMs(JoinSide.LEFT, timestamp))) {
@@ -75,7 +75,7 @@ final class JoinWithSelf<K, V, VOut extends @Nullable Object>
         }
     }
 
-    private void emit(Record<K, Kept<V>> record, long otherMs, VOut result) {
+    private void emit(Record<K, @Nullable V> record, long otherMs, VOut result) {
         long timestamp = Math.max(record.timestamp(), otherMs);
         context().forward(new Record<>(record.key(), result, timestamp, record.headers()));
     }

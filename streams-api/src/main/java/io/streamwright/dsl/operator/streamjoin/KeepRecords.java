@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, Kept<V>>
+public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, @Nullable K, @Nullable V>
         implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(KeepRecords.class);
 
@@ -36,12 +36,12 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
      * which must retain duplicates.
      */
     @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
-    public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, @Nullable K, Kept<V>> in(String storeName) {
+    public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, @Nullable K, @Nullable V> in(String storeName) {
         return () -> new KeepRecords<>(storeName);
     }
 
     @Override
-    public void init(ProcessorContext<@Nullable K, Kept<V>> context) {
+    public void init(ProcessorContext<@Nullable K, @Nullable V> context) {
         super.init(context);
         store = KeptRecords.in(context, storeName);
     }
@@ -53,16 +53,16 @@ public final class KeepRecords<K, V> extends ContextualProcessor<@Nullable K, @N
         if (key != null) {
             records.keep(key, record);
         }
-        long streamTimeMs = StreamTime.in(records.store());
-        if (record.timestamp() < streamTimeMs && key != null && record.value() != null) {
-            reportIfExpired(records.store(), record.timestamp(), streamTimeMs);
+        if (key != null && record.value() != null) {
+            reportIfExpired(records.store(), record.timestamp());
         }
-        context().forward(record.withValue(new Kept<>(record.value(), streamTimeMs)));
+        context().forward(record);
     }
 
     /** A record that the store did not keep still joins the stored records of the other side, but no later ones. */
-    private void reportIfExpired(StateStore kept, long timestamp, long streamTimeMs) {
-        if (kept instanceof ExpiringStore expiring && expiring.hasExpired(timestamp)) {
+    private void reportIfExpired(StateStore kept, long timestamp) {
+        long streamTimeMs = StreamTime.in(kept);
+        if (timestamp < streamTimeMs && kept instanceof ExpiringStore expiring && expiring.hasExpired(timestamp)) {
             DroppedRecords.late(
                     logger,
                     context(),

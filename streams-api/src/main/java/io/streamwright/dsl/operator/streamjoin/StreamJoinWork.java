@@ -31,14 +31,14 @@ public record StreamJoinWork<K, V1, V2, VOut extends @Nullable Object>(
 
     /** Returns the processor supplier of the left side. */
     @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
-    public ProcessorSupplier<@Nullable K, Kept<V1>, @Nullable K, VOut> left() {
+    public ProcessorSupplier<@Nullable K, @Nullable V1, @Nullable K, VOut> left() {
         ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> inTurn = joiner;
         return () -> new JoinStreams<>(this, JoinSide.LEFT, inTurn);
     }
 
     /** Returns the processor supplier of the right side. */
     @SuppressWarnings("NullAway") // it ignores the supplier's type arguments in a lambda
-    public ProcessorSupplier<@Nullable K, Kept<V2>, @Nullable K, VOut> right() {
+    public ProcessorSupplier<@Nullable K, @Nullable V2, @Nullable K, VOut> right() {
         ValueJoinerWithKey<@Nullable K, @Nullable V2, @Nullable V1, VOut> inTurn =
                 (key, right, left) -> joiner.apply(key, left, right);
         return () -> new JoinStreams<>(this, JoinSide.RIGHT, inTurn);
@@ -46,7 +46,7 @@ public record StreamJoinWork<K, V1, V2, VOut extends @Nullable Object>(
 
     /** Returns the processor supplier of a single-store self-join. */
     @SuppressWarnings({"unchecked", "NullAway"}) // both streams are the same; NullAway as above
-    public ProcessorSupplier<@Nullable K, Kept<V1>, @Nullable K, VOut> self() {
+    public ProcessorSupplier<@Nullable K, @Nullable V1, @Nullable K, VOut> self() {
         ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V1, VOut> ofOneStream =
                 (ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V1, VOut>) joiner;
         return () -> new JoinWithSelf<>(bounds, ofOneStream, leftStore);
