@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.Joined;
@@ -338,6 +340,29 @@ class ClockAheadTest {
         assertThat(counted(id, "ahead")).isEqualTo(20);
         assertThat(harness.read(id + "-out", new StringDeserializer()))
                 .allSatisfy(result -> assertThat(result.headers()).isEmpty());
+    }
+
+    @Test
+    void recordThatIsAheadIsTooLargeForItsRepartitionTopic_handlerGetsItsOwnHeaders() throws InterruptedException {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        KStream<String, String> enlarged = builder.<String, String>stream(id + "-in")
+                .mapValues((key, value) -> key.startsWith("ahead") ? "x".repeat(2_000_000) : value);
+        Shape.WINDOWS.results.apply(enlarged.repartition()).to(id + "-out");
+        write(id, "device", 0, 1, this::punctual);
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+
+        run(builder.build(), id, "production.exception.handler", SkipsRecordsWithoutHeaders.class.getName());
+
+        assertThat(counted(id, "device")).isEqualTo(1);
+    }
+
+    public static final class SkipsRecordsWithoutHeaders implements ProductionExceptionHandler {
+        @Override
+        public Response handleError(
+                ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
+            return record.headers().iterator().hasNext() ? Response.fail() : Response.resume();
+        }
     }
 
     @Test

@@ -216,7 +216,7 @@ final class SinkStep extends GraphNode {
         KafkaException refusal = to.topic.send(partition, record.timestamp(), key, value, headers);
         boolean isWritten = true;
         if (refusal != null) {
-            var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
+            var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, record.headerArray());
             isWritten = faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
         long bytes = isWritten ? RecordBytes.payload(key, value, headers) : 0;
