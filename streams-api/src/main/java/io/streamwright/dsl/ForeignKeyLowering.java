@@ -123,6 +123,7 @@ final class ForeignKeyLowering {
         graph.addProcessor(
                 names.one(), RespondToSubscription.<Object, Object, Object>from(right, rule), List.of(names.keep()));
         graph.connect(names.one(), right.stores());
+        graph.declareKeyLookup(names.one(), List.of(plan.node(node.right()).name()));
         graph.addProcessor(
                 names.all(),
                 StoredSupplier.of(NotifySubscribers.<Object, Object, Object>in(names.store(), rule), subscriptions),
@@ -159,6 +160,7 @@ final class ForeignKeyLowering {
                         rule, left, leftRetention, new ResolveResponse.Children(names.result(), registration.sink())),
                 List.of(names.source()));
         graph.connect(names.resolve(), left.stores());
+        graph.declareKeyLookup(names.resolve(), List.of(plan.node(node.left()).name()));
         graph.addUnshownParent(registration.sink(), names.resolve());
     }
 

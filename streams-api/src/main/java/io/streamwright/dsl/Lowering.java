@@ -201,6 +201,10 @@ final class Lowering {
                 graph.addFixedKeyProcessor(node.name(), fixedKey.supplier(), plan.parentNames(node));
             case StepWork.FreeKey freeKey ->
                 addStored(node.name(), freeKey.supplier(), shared.of(node), plan.parentNames(node));
+            case StepWork.ByKey byKey -> {
+                graph.addProcessor(node.name(), byKey.supplier(), plan.parentNames(node));
+                graph.declareKeyLookup(node.name(), plan.parentNames(node));
+            }
             case StepWork.Cogrouped cogrouped -> {
                 TableRole role = roles.roleSharing(cogrouped.store());
                 addStored(node.name(), cogrouped.operation().inRole(role), shared.of(node), plan.parentNames(node));
@@ -237,6 +241,7 @@ final class Lowering {
 
     private void cogroup(Cogroup node) {
         graph.addProcessor(node.name(), MergeUpdates.in(roles.roleOf(node)), plan.parentNames(node));
+        graph.declareKeyLookup(node.name(), plan.parentNames(node));
         graph.copartition(plan.sourceNames(node.id()));
     }
 
@@ -255,6 +260,7 @@ final class Lowering {
                 SuppressTable.by(node.rule(), upstream, roles.isAskedForOldValues(node), roles.checkedBehind(node)),
                 buffer,
                 plan.parentNames(node));
+        graph.declareKeyLookup(node.name(), plan.parentNames(node));
     }
 
     @SuppressWarnings("unchecked") // types were checked at the DSL call
@@ -279,8 +285,8 @@ final class Lowering {
                 names.right(),
                 JoinTables.side(rule, false, left, lookups.retention(names.right(), node.left(), node.right())),
                 List.of(plan.node(node.right()).name()));
-        graph.connect(names.left(), right.stores());
-        graph.connect(names.right(), left.stores());
+        connectTable(names.left(), node.right(), right);
+        connectTable(names.right(), node.left(), left);
         TableOperation merge = rule.sharedTables().isEmpty() ? MergeResults::in : JoinSharedTable.of(rule, left);
         addTable(node, merge, List.of(names.left(), names.right()));
         copartition(node.left(), node.right());
@@ -294,6 +300,7 @@ final class Lowering {
         StoreBuilder<?> left = shared.builder(stores.left());
         if (node.hasOneStore()) {
             addStored(names.merge(), node.work().self(), List.of(left), keepsLeft);
+            graph.declareKeyLookup(names.merge(), keepsLeft);
             return;
         }
         List<StoreBuilder<?>> searchedByLeft = new ArrayList<>(List.of(shared.builder(stores.right())));
@@ -304,6 +311,8 @@ final class Lowering {
         });
         addStored(names.left(), node.work().left(), searchedByLeft, keepsLeft);
         addStored(names.right(), node.work().right(), searchedByRight, keepsRight);
+        graph.declareKeyLookup(names.left(), keepsRight);
+        graph.declareKeyLookup(names.right(), keepsLeft);
         graph.addProcessor(names.merge(), RecordSteps.pass(), List.of(names.left(), names.right()));
         copartition(node.left(), node.right());
     }
@@ -323,7 +332,7 @@ final class Lowering {
                         node.grace().map(StreamTableJoin.Grace::period)),
                 node.grace().map(Lowering::buffer).stream().toList(),
                 plan.parentNames(node));
-        graph.connect(node.name(), table.stores());
+        connectTable(node.name(), node.table(), table);
         graph.declareTableJoin(node.name(), plan.node(node.table()).name());
         copartition(node.id(), node.table());
     }
@@ -336,6 +345,11 @@ final class Lowering {
     private void foreignKeyJoin(ForeignKeyJoin node) {
         new ForeignKeyLowering(node, plan, roles, lookups, graph).lower();
         addTable(node, SourceTable::of, List.of(node.names().response().resolve()));
+    }
+
+    private void connectTable(String join, int table, TableLookup<?, ?> rows) {
+        graph.connect(join, rows.stores());
+        graph.declareKeyLookup(join, List.of(plan.node(table).name()));
     }
 
     private void copartition(int one, int other) {
@@ -378,6 +392,7 @@ final class Lowering {
         List<? extends StoreBuilder<?>> builders =
                 store.stream().map(kept -> kept.builder().get()).toList();
         addStored(node.name(), operation.inRole(roles.roleOf(node)), builders, parents);
+        store.ifPresent(_ -> graph.declareKeyLookup(node.name(), parents));
         return store.isPresent();
     }
 

@@ -70,7 +70,7 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
         String node = recorder.nodeName(given, PREFIX);
         Serde<I> serde = settings.serde() != null ? settings.serde() : fallback;
         StoreBuilder<?> builder = settings.builder(store, distinctness, serde, values);
-        StepWork work = new StepWork.FreeKey(
+        StepWork work = new StepWork.ByKey(
                 StoredSupplier.of(DistinctRecords.by(store, distinctness, identities), List.of(builder)));
         StreamStep step = recorder.step(node, List.of(parent), Effect.OPAQUE, work);
         return stream.after(step, stream.serdes(), false);

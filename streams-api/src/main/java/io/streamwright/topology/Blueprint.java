@@ -1,6 +1,7 @@
 package io.streamwright.topology;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.graph.Traverser;
 import io.streamwright.state.DslStoreSuppliers;
 import java.util.Collection;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * @param stores all stores, by name
  * @param repartitionTopics the repartition topics, by {@link TopicRef#name()}
  * @param copartitioned groups of topics, by {@link TopicRef#name()}, that must have the same partition count
+ * @param keyLookups by operator of the DSL, the nodes whose records it finds in a store under the key of its own record. For a join
+ *     that is the other side, and for an operator that keeps a row for each key, its own parents. User code chooses its keys, and has none
  */
 public record Blueprint(
         List<SubTopology> subTopologies,
@@ -28,7 +31,8 @@ public record Blueprint(
         Map<String, StoreNode> stores,
         Map<String, RepartitionTopic> repartitionTopics,
         List<Set<String>> copartitioned,
-        Tables tables) {
+        Tables tables,
+        ImmutableSetMultimap<String, String> keyLookups) {
     public Blueprint {
         subTopologies = List.copyOf(subTopologies);
         globals = List.copyOf(globals);
@@ -46,7 +50,7 @@ public record Blueprint(
     public Blueprint withStoresOf(DslStoreSuppliers kind, boolean headers) {
         Map<String, StoreNode> decided = new HashMap<>();
         stores.forEach((name, store) -> decided.put(name, store.of(kind, headers)));
-        return new Blueprint(subTopologies, globals, decided, repartitionTopics, copartitioned, tables);
+        return new Blueprint(subTopologies, globals, decided, repartitionTopics, copartitioned, tables, keyLookups);
     }
 
     /** Returns the sub-topologies of tasks, and then those of global stores. */

@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Maps;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.state.StoreBuilder;
@@ -74,7 +75,8 @@ final class BlueprintAssembly {
             List<Set<String>> copartitionedSources,
             Map<String, StoreContent> contents,
             TableJoinAnalysis joins,
-            Tables tables) {
+            Tables tables,
+            ImmutableSetMultimap<String, String> keyLookups) {
         List<SubTopology> parts = new ArrayList<>();
         List<SubTopology> globals = new ArrayList<>();
         for (int id = 0; id < groups.size(); id++) {
@@ -96,7 +98,13 @@ final class BlueprintAssembly {
         checkRepartitionTopics();
         checkChangelogSources();
         return new Blueprint(
-                parts, globals, storeNodes, repartitionTopics, copartitionedTopics(copartitionedSources), tables);
+                parts,
+                globals,
+                storeNodes,
+                repartitionTopics,
+                copartitionedTopics(copartitionedSources),
+                tables,
+                keyLookups);
     }
 
     private Map<String, CallSite> callSitesOf(Collection<TopologyNode> group) {

@@ -2,6 +2,9 @@ package io.streamwright.topology;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.TopologyDescription;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.processor.ConnectedStoreProvider;
@@ -62,6 +65,7 @@ public final class TopologyGraph {
     private final List<Set<String>> copartitionedSources = new ArrayList<>();
     private final Set<String> numberedLast = new HashSet<>();
     private final Map<String, String> tablesByJoin = new LinkedHashMap<>();
+    private final SetMultimap<String, String> keyLookups = LinkedHashMultimap.create();
     private final Set<String> loadedFirst = new LinkedHashSet<>();
     private final Map<String, CallSite> callSites = new HashMap<>();
     private final Map<String, StoreContent> storeContents = new HashMap<>();
@@ -471,6 +475,11 @@ public final class TopologyGraph {
         tablesByJoin.put(join, table);
     }
 
+    /** Declares that a processor finds the records of some nodes in a store, under the key of its own record. */
+    public void declareKeyLookup(String processor, Collection<String> writers) {
+        keyLookups.putAll(processor, writers);
+    }
+
     /** Numbers the sub-topology of a source after all others, even later ones, so that it changes no task id. */
     public void numberLast(String source) {
         numberedLast.add(source);
@@ -527,7 +536,8 @@ public final class TopologyGraph {
                         copartitionedSources,
                         storeContents,
                         joins,
-                        tables);
+                        tables,
+                        ImmutableSetMultimap.copyOf(keyLookups));
     }
 
     /**

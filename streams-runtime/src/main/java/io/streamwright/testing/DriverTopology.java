@@ -67,7 +67,8 @@ record DriverTopology(Set<String> declared, boolean singlePartition, boolean isL
                 topology.stores(),
                 repartitions,
                 topology.copartitioned(),
-                topology.tables());
+                topology.tables(),
+                topology.keyLookups());
     }
 
     /** A new driver has no committed offsets, which {@link AutoOffsetReset#none()} would refuse. */

@@ -15,6 +15,9 @@ public sealed interface StepWork {
     /** A processor that cannot change keys. */
     record FixedKey(FixedKeyProcessorSupplier<?, ?, ?> supplier) implements StepWork {}
 
+    /** A processor that compares each record with the earlier ones of its key. */
+    record ByKey(ProcessorSupplier<?, ?, ?, ?> supplier) implements StepWork {}
+
     /**
      * The processor that aggregates one input stream of a cogroup. Its supplier is created only when the topology is
      * built, because it depends on downstream operators.

@@ -15,6 +15,7 @@ record Declaration(
         StreamsConfig config,
         Blueprint topology,
         TaskLayout layout,
+        WindowPlacements placements,
         KeyPaths paths,
         RecordedTopics topics,
         SortedMap<String, DeclaredStore> stores,
@@ -25,11 +26,14 @@ record Declaration(
     static Declaration of(Blueprint topology, TaskLayout layout, StreamsConfig config) {
         String id = config.applicationId();
         RecordedTopics topics = RecordedTopics.of(topology, layout, config);
-        var paths = new KeyPaths(topology, layout, id, OutputPartitioner.isCustom(config));
+        boolean hasPartitionerClass = OutputPartitioner.isCustom(config);
+        var placements = new WindowPlacements(topology, layout, id, hasPartitionerClass);
+        var paths = new KeyPaths(topology, layout, placements, id, hasPartitionerClass);
         return new Declaration(
                 config,
                 topology,
                 layout,
+                placements,
                 paths,
                 topics,
                 DeclaredStore.allOf(topology, layout, paths, id),

@@ -37,20 +37,15 @@ import java.util.stream.Collectors;
 final class KeyPaths {
     private final Blueprint topology;
     private final TaskLayout layout;
+    private final WindowPlacements placements;
     private final String applicationId;
     private final boolean hasPartitionerClass;
 
     /** By node, the inputs whose records reach it. */
     private final SetMultimap<String, String> topics = HashMultimap.create();
 
-    /** By node, the length of the windows in the keys that it forwards, as far as the partitioner has not seen them. */
-    private final Map<String, Integer> nodeBytes = new HashMap<>();
-
-    /** The same by store, for the keys that it gets. */
+    /** By store, the length of the windows in the keys that it gets, as far as the partitioner has not seen them. */
     private final Map<String, Integer> storeBytes = new HashMap<>();
-
-    /** The same by source topic. */
-    private final Map<String, Integer> topicBytes = new HashMap<>();
 
     /** By node, the stores of calls and delayed records through which its records have passed in its task. */
     private final SetMultimap<String, String> passed = HashMultimap.create();
@@ -70,10 +65,16 @@ final class KeyPaths {
     private final ListMultimap<String, SourceNode> readers = ArrayListMultimap.create();
     private final ListMultimap<TopicRef, SinkNode> writers = ArrayListMultimap.create();
 
-    KeyPaths(Blueprint topology, TaskLayout layout, String applicationId, boolean hasPartitionerClass) {
+    KeyPaths(
+            Blueprint topology,
+            TaskLayout layout,
+            WindowPlacements placements,
+            String applicationId,
+            boolean hasPartitionerClass) {
         this.hasPartitionerClass = hasPartitionerClass;
         this.topology = topology;
         this.layout = layout;
+        this.placements = placements;
         this.applicationId = applicationId;
         layout.tasks().forEach(task -> task.inputs().forEach((input, source) -> topics.put(source, input.topic())));
         topology.sources()
@@ -85,18 +86,8 @@ final class KeyPaths {
     private void follow(TopologyNode node) {
         node.parents().forEach(parent -> topics.putAll(node.name(), List.copyOf(topics.get(parent))));
         node.parents().forEach(parent -> passed.putAll(node.name(), List.copyOf(passed.get(parent))));
-        int bytes = node.parents().stream()
-                .mapToInt(parent -> nodeBytes.getOrDefault(parent, 0))
-                .max()
-                .orElse(0);
-        nodeBytes.put(node.name(), bytes);
-        if (node instanceof SourceNode source && source.topics().stream().noneMatch(TopicRef::internal)) {
-            // Unlike a repartition, to() leaves the window out of the hash.
-            int windowBytes = WindowSuffix.readBy(source.keyDeserializer());
-            nodeBytes.put(node.name(), windowBytes);
-            topics.get(node.name()).forEach(topic -> topicBytes.put(topic, windowBytes));
-        } else if (node instanceof ProcessorNode processor) {
-            new TreeSet<>(processor.stores()).forEach(store -> connect(processor, store(store), bytes));
+        if (node instanceof ProcessorNode processor) {
+            new TreeSet<>(processor.stores()).forEach(store -> connect(processor, store(store)));
         } else if (node instanceof SinkNode sink
                 && (sink.partitioner() != null || hasPartitionerClass)
                 && sink.target() instanceof SinkNode.FixedTopic fixed) {
@@ -106,9 +97,8 @@ final class KeyPaths {
         }
     }
 
-    /** An operator that writes or looks up a store forwards the keys of that store's table. */
-    private void connect(ProcessorNode processor, StoreNode store, int inputBytes) {
-        int bytes = storeBytes.computeIfAbsent(store.name(), _ -> inputBytes);
+    private void connect(ProcessorNode processor, StoreNode store) {
+        storeBytes.putIfAbsent(store.name(), placements.before(processor).windowBytes());
         if (kindOf(store) == RowKind.CALLS || kindOf(store) == RowKind.DELAYED) {
             passed.put(processor.name(), store.name());
         } else if (!store.role().isForAllKeys()) {
@@ -117,13 +107,6 @@ final class KeyPaths {
         if (processor.work().isBuiltIn()) {
             ofOperators.add(store.name());
             topics.get(processor.name()).forEach(topic -> firstStores.putIfAbsent(topic, store.name()));
-            nodeBytes.merge(
-                    processor.name(),
-                    bytes
-                            + (store.content().windows().isPresent()
-                                    ? kindOf(store).windowBytes()
-                                    : 0),
-                    Math::max);
         }
     }
 
@@ -144,7 +127,8 @@ final class KeyPaths {
                         .keySet()),
                 keyedBy,
                 hasWindowedKeys ? storeBytes.getOrDefault(name, 0) : 0,
-                Maps.filterValues(Maps.asMap(keyedBy, topic -> topicBytes.getOrDefault(topic, 0)), bytes -> bytes > 0),
+                Maps.filterValues(
+                        Maps.asMap(keyedBy, topic -> placements.ofTopic(topic).windowBytes()), bytes -> bytes > 0),
                 firstStores.getOrDefault(responses.getOrDefault(name, ""), ""),
                 laterStores.get(name),
                 specOf(store).map(spec -> spec.retentionMs().orElse(0L)).orElse(0L),
@@ -191,7 +175,7 @@ final class KeyPaths {
 
     /** The DSL describes all of its tables. A user's transformer runs within an operator, but its stores are not described. */
     @SuppressWarnings("ReferenceEquality") // a description may equal that constant
-    boolean isOfOperator(StoreNode store) {
+    private boolean isOfOperator(StoreNode store) {
         return ofOperators.contains(store.name())
                 && (kindOf(store) != RowKind.TABLE || store.content() != StoreContent.UNKNOWN);
     }

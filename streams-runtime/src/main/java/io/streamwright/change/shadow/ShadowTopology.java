@@ -128,7 +128,8 @@ public final class ShadowTopology {
                 Lists.transform(
                         declared.copartitioned(),
                         group -> ImmutableSet.copyOf(Iterables.transform(group, this::adaptName))),
-                declared.tables());
+                declared.tables(),
+                declared.keyLookups());
     }
 
     private SubTopology adaptPart(SubTopology part) {

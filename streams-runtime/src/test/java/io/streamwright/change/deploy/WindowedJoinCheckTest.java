@@ -4,19 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.Joined;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.StreamJoined;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.Suppressed.BufferConfig;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.TimeWindows;
@@ -31,24 +39,33 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.Partitioner;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +80,11 @@ final class WindowedJoinCheckTest {
     private static final TimeWindows HOURS = TimeWindows.ofSizeWithNoGrace(HOUR);
     private static final Serde<Windowed<String>> KEYS =
             WindowedSerdes.timeWindowedSerdeFrom(String.class, HOUR.toMillis());
+
+    /** Has the same bytes, but is no serde of {@link WindowedSerdes}, so {@code to()} hashes the window. */
+    private static final Serde<Windowed<String>> OWN_KEYS = Serdes.serdeFrom(
+            (topic, key) -> KEYS.serializer().serialize(topic, key),
+            (topic, bytes) -> KEYS.deserializer().deserialize(topic, bytes));
 
     private AppHarness harness;
 
@@ -91,6 +113,40 @@ final class WindowedJoinCheckTest {
         TABLE_WITH_WINDOWS((orders, customers) -> orders.toTable(store("orders"))
                 .join(hoursOf(customers), (order, _) -> order)
                 .toStream()),
+        STREAM_WITH_SLIDING_WINDOWS((orders, customers) -> orders.leftJoin(
+                customers
+                        .windowedBy(SlidingWindows.ofTimeDifferenceWithNoGrace(HOUR))
+                        .reduce((_, newest) -> newest),
+                (_, customer) -> customer)),
+        STREAM_WITH_SUPPRESSED_WINDOWS((orders, customers) -> orders.join(
+                hoursOf(customers).suppress(Suppressed.untilTimeLimit(Duration.ZERO, BufferConfig.unbounded())),
+                (order, _) -> order)),
+        STREAM_WITH_VERSIONS((orders, customers) -> orders.join(
+                hoursOf(customers)
+                        .toStream()
+                        .toTable(Materialized.as(Stores.persistentVersionedKeyValueStore("versions", HOUR))),
+                (order, _) -> order)),
+        STREAM_WITH_FOREIGN_KEY_JOIN((orders, customers) -> orders.join(
+                hoursOf(customers)
+                        .join(
+                                customers.reduce((_, newest) -> newest),
+                                (String customer) -> customer,
+                                (customer, _) -> customer),
+                (order, _) -> order)),
+        STREAM_WITH_WINDOWS_THAT_A_TRANSFORMER_READS((orders, customers) -> orders.join(
+                customers
+                        .windowedBy(HOURS)
+                        .reduce((_, newest) -> newest, Materialized.as("hours"))
+                        .transformValues(Unchanged::new, "hours"),
+                (order, _) -> order)),
+        OUTER_OF_TABLES((orders, customers) -> orders.toTable(store("orders"))
+                .outerJoin(hoursOf(customers), (order, customer) -> order == null ? null : customer)
+                .toStream()),
+        OUTER_OF_STREAMS((orders, customers) -> orders.outerJoin(
+                hoursOf(customers).toStream(),
+                (order, customer) -> order == null ? null : customer,
+                JoinWindows.ofTimeDifferenceWithNoGrace(HOUR),
+                StreamJoined.with(KEYS, Serdes.String(), Serdes.String()))),
         STREAM_WITH_RESULTS((orders, customers) -> orders.join(
                 hoursOf(customers).toStream(),
                 (order, _) -> order,
@@ -125,6 +181,7 @@ final class WindowedJoinCheckTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void otherSideIsRepartitioned_isRefused_andATopicInItsPlaceFindsAll(Join join) throws InterruptedException {
@@ -132,24 +189,309 @@ final class WindowedJoinCheckTest {
         assertRefused(join.behindARepartition(), "misplaced:orders-repartition");
 
         var builder = new StreamsBuilder();
-        Topology mended = join.of(builder, orders -> {
-            orders.to("windows", Produced.keySerde(KEYS));
-            return builder.stream("windows", Consumed.with(KEYS, null));
-        });
+        Topology mended = join.of(builder, orders -> throughTopic(builder, orders, KEYS));
 
         assertThat(matches(mended)).isEqualTo(CUSTOMERS);
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "TABLE_WITH_WINDOWS",
+                "STREAM_WITH_FOREIGN_KEY_JOIN",
+                "STREAM_WITH_WINDOWS_THAT_A_TRANSFORMER_READS"
+            })
+    void missesAreAccepted_runsWithThem(Join join) throws InterruptedException {
+        createTopics(PARTITIONS);
+
+        assertMisses(join.behindARepartition(), "misplaced:orders-repartition");
+    }
+
+    /** Each takes windowed results with the value "c" and orders with the value "o", and has a known result if they meet. */
+    enum Merge {
+        AGGREGATION(
+                "co",
+                (results, orders) -> results.merge(orders)
+                        .groupByKey(Grouped.keySerde(KEYS))
+                        .reduce(String::concat)
+                        .toStream((windowed, _) -> windowed.key())),
+        WINDOWS_OF_WINDOWS(
+                "co",
+                (results, orders) -> results.merge(orders)
+                        .groupByKey(Grouped.keySerde(KEYS))
+                        .windowedBy(HOURS)
+                        .reduce(String::concat)
+                        .toStream((windowed, _) -> windowed.key().key())),
+        COGROUP(
+                "co",
+                (results, orders) -> results.groupByKey()
+                        .<String>cogroup((_, value, sum) -> sum + value)
+                        .cogroup(orders.groupByKey(), (_, value, sum) -> sum + value)
+                        .aggregate(() -> "", store("both"))
+                        .toStream((windowed, _) -> windowed.key())),
+        TO_TABLE(
+                "o",
+                (results, orders) -> results.merge(orders)
+                        .toTable(store("both"))
+                        .groupBy((windowed, value) -> KeyValue.pair(windowed.key(), value))
+                        .reduce(String::concat, (sum, value) -> sum.replace(value, ""))
+                        .toStream()),
+        DISTINCT(
+                "c",
+                (results, orders) -> results.merge(orders)
+                        .distinct(HOUR, Materialized.with(KEYS, null))
+                        .selectKey((windowed, _) -> windowed.key())),
+        JOIN(
+                "o",
+                (results, orders) -> results.merge(orders)
+                        .join(results.toTable(store("results")), (value, _) -> value)
+                        .selectKey((windowed, _) -> windowed.key()));
+
+        private final String expected;
+
+        @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
+        private final BiFunction<
+                        KStream<Windowed<String>, String>, KStream<Windowed<String>, String>, KStream<String, String>>
+                merge;
+
+        Merge(
+                String expected,
+                BiFunction<
+                                KStream<Windowed<String>, String>,
+                                KStream<Windowed<String>, String>,
+                                KStream<String, String>>
+                        merge) {
+            this.expected = expected;
+            this.merge = merge;
+        }
+
+        Topology of(
+                StreamsBuilder builder,
+                UnaryOperator<KStream<Windowed<String>, String>> ofResults,
+                UnaryOperator<KStream<Windowed<String>, String>> ofOrders) {
+            merge.apply(
+                            ofResults.apply(results(builder).mapValues(_ -> "c")),
+                            ofOrders.apply(windowed(builder).mapValues(_ -> "o")))
+                    .mapValues(value -> expected.equals(value) ? value : null)
+                    .to("out");
+            return builder.build();
+        }
+
+        Topology withRepartitionedOrders(UnaryOperator<KStream<Windowed<String>, String>> ofResults) {
+            return of(new StreamsBuilder(), ofResults, orders -> orders.repartition(hashed("orders")));
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void mergedWithRepartitionedKeys_isRefused_andRunsWithMissesIfAccepted(Merge merge) throws InterruptedException {
+        createTopics(PARTITIONS);
+
+        assertRefusedForMisses(merge.withRepartitionedOrders(results -> results), "misplaced:orders-repartition");
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void mergedWithATopicOfWindows_findsAll(Merge merge) throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        Topology topology = merge.of(builder, results -> results, orders -> throughTopic(builder, orders, KEYS));
+
+        assertThat(matches(topology)).isEqualTo(CUSTOMERS);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void bothMergedSidesAreRepartitioned_findsAll(Merge merge) throws InterruptedException {
+        createTopics(PARTITIONS);
+        Topology topology = merge.withRepartitionedOrders(results -> results.repartition(hashed("results")));
+
+        assertThat(matches(topology)).isEqualTo(CUSTOMERS);
+    }
+
     @Test
-    void missesAreAccepted_runsWithThem() throws InterruptedException {
+    void mergedStreamIsRepartitioned_findsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        results(builder)
+                .merge(windowed(builder).repartition(hashed("orders")))
+                .repartition(hashed("merged"))
+                .groupByKey()
+                .count()
+                .toStream((windowed, _) -> windowed.key())
+                .mapValues(count -> count == 2 ? "both" : null)
+                .to("out");
+
+        assertThat(matches(builder.build())).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void mergedWithChangedKeys_isRepartitionedAsAWhole_andFindsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+        Topology topology = Merge.AGGREGATION.of(new StreamsBuilder(), results -> results, orders -> orders);
+
+        assertThat(matches(topology)).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void mergedStreamReachesNoStoreByKey_runs() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        results(builder)
+                .merge(windowed(builder).repartition(hashed("orders")))
+                .delay(Delayed.<Windowed<String>, String>inEventTime(Duration.ZERO)
+                        .withSerdes(KEYS, null))
+                .toTable()
+                .toStream((windowed, _) -> windowed.key())
+                .to("out");
+
+        assertThat(matches(builder.build())).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void mergedStreamLooksUpATableThatIsInEveryPartition_findsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        KStream<Windowed<String>, String> results = results(builder);
+        KTable<Windowed<String>, String> everywhere = results.repartition(
+                        hashed("everywhere").withStreamPartitioner((_, _, _, _) -> Optional.of(Set.of(0, 1, 2))))
+                .toTable(store("everywhere"));
+        results.mapValues(_ -> "c")
+                .merge(windowed(builder).repartition(hashed("orders")))
+                .join(everywhere, (value, _) -> value.equals("c") ? null : value)
+                .filter((_, order) -> order != null)
+                .selectKey((windowed, _) -> windowed.key())
+                .to("out");
+
+        assertThat(matches(builder.build())).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void sessionsAreJoinedWithRepartitionedKeys_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("orders")
+                .selectKey((_, customer) -> new Windowed<>(customer, new SessionWindow(1, 1)))
+                .repartition(hashed("orders").withKeySerde(WindowedSerdes.sessionWindowedSerdeFrom(String.class)))
+                .join(
+                        customers(builder)
+                                .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(HOUR))
+                                .reduce((_, newest) -> newest),
+                        (order, _) -> order)
+                .selectKey((windowed, _) -> windowed.key())
+                .to("out");
+
+        assertRefusedForMisses(builder.build(), "misplaced:orders-repartition");
+    }
+
+    @Test
+    void windowsOfWindowsAreRepartitionedOnOneSide_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+
+        assertRefusedForMisses(windowsOfWindows(results -> results), "misplaced:orders-repartition");
+    }
+
+    @Test
+    void windowsOfWindowsAreRepartitionedOnBothSides_findsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+
+        assertThat(matches(windowsOfWindows(results -> results.repartition(hashed("results")))))
+                .isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void resultsAreReadFromATopic_andOtherSideIsRepartitioned_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+
+        assertRefusedForMisses(
+                Merge.AGGREGATION.of(
+                        builder,
+                        results -> throughTopic(builder, results, KEYS),
+                        orders -> orders.repartition(hashed("orders"))),
+                "misplaced:orders-repartition");
+    }
+
+    @Test
+    void topicIsWrittenWithAnotherSerdeOfWindows_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+
+        assertRefusedForMisses(
+                Join.TABLE_WITH_WINDOWS.of(builder, orders -> throughTopic(builder, orders, OWN_KEYS)),
+                "misplaced:windows");
+    }
+
+    @Test
+    void topicWithAnotherSerdeOfWindowsMeetsARepartition_findsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        Topology topology = Merge.JOIN.of(
+                builder,
+                results -> throughTopic(builder, results, OWN_KEYS),
+                orders -> orders.repartition(hashed("orders")));
+
+        assertThat(matches(topology)).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void onlyOneSinkOfATopicHasAPartitioner_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        Topology topology = Join.TABLE_WITH_WINDOWS.of(builder, orders -> {
+            orders.filter((_, customer) -> customer.length() == 1)
+                    .to("windows", Produced.with(OWN_KEYS, null, byBaseKey()));
+            return throughTopic(builder, orders.filter((_, customer) -> customer.length() > 1), OWN_KEYS);
+        });
+
+        assertRefusedForMisses(topology, "misplaced:windows");
+    }
+
+    @Test
+    void topicOfWindowsIsReadByBaseKey_findsAll() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        results(builder).to("windows");
+        Serde<String> baseKeys = Serdes.serdeFrom(
+                new StringSerializer(),
+                (topic, bytes) -> KEYS.deserializer().deserialize(topic, bytes).key());
+        builder.<String, String>stream("orders")
+                .selectKey((_, customer) -> customer)
+                .join(
+                        builder.stream("windows", Consumed.<String, String>with(baseKeys, null))
+                                .toTable(Materialized.with(Serdes.String(), Serdes.String())),
+                        (order, _) -> order)
+                .to("out");
+
+        assertThat(matches(builder.build())).isEqualTo(CUSTOMERS);
+    }
+
+    @Test
+    void optimizerSharesTheRepartitionTopic_isRefused() throws InterruptedException {
+        createTopics(PARTITIONS);
+        var builder = new StreamsBuilder();
+        KStream<Windowed<String>, String> orders = windowed(builder);
+        orders.groupByKey(Grouped.with("shared", KEYS, null)).count();
+        orders.join(hoursOf(customers(builder)), (order, _) -> order, Joined.with(KEYS, null, null))
+                .selectKey((windowed, _) -> windowed.key())
+                .to("out");
+
+        assertRefusedForMisses(
+                builder.build(harness.settings("topology.optimization", "all")), "misplaced:shared-repartition");
+    }
+
+    @Test
+    void producerHasAPartitioner_findsAll() throws InterruptedException {
         createTopics(PARTITIONS);
 
         long found = matches(
-                Join.TABLE_WITH_WINDOWS.behindARepartition(),
-                "deployment.accepted.changes",
-                "misplaced:orders-repartition");
+                Join.STREAM_WITH_WINDOWS.behindARepartition(), "partitioner.class", WithoutWindows.class.getName());
 
-        assertThat(found).isBetween(1L, CUSTOMERS - 1L);
+        assertThat(found).isEqualTo(CUSTOMERS);
     }
 
     @Test
@@ -283,6 +625,42 @@ final class WindowedJoinCheckTest {
         public void close() {}
     }
 
+    private static final class Unchanged implements ValueTransformerWithKey<Windowed<String>, String, String> {
+        @Override
+        public void init(ProcessorContext context) {}
+
+        @Override
+        public String transform(Windowed<String> key, String value) {
+            return value;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    public static final class WithoutWindows implements Partitioner {
+        @Override
+        public int partition(String topic, Object key, byte[] bytes, Object value, byte[] valueBytes, Cluster cluster) {
+            int windowBytes = topic.endsWith("orders-repartition") ? Long.BYTES : 0;
+            return KeyPartitioner.partition(Arrays.copyOf(bytes, bytes.length - windowBytes), PARTITIONS);
+        }
+
+        @Override
+        public void configure(Map<String, ?> settings) {}
+
+        @Override
+        public void close() {}
+    }
+
+    private static Topology windowsOfWindows(UnaryOperator<KStream<Windowed<String>, String>> ofResults) {
+        var builder = new StreamsBuilder();
+        hoursOf(windowed(builder).repartition(hashed("orders")).groupByKey())
+                .join(hoursOf(ofResults.apply(results(builder)).groupByKey()), (order, _) -> order)
+                .toStream((windowed, _) -> windowed.key().key())
+                .to("out");
+        return builder.build();
+    }
+
     private static Topology byForeignKey(StreamPartitioner<Windowed<String>, Void> partitioner) {
         var builder = new StreamsBuilder();
         builder.<String, String>table("orders")
@@ -309,8 +687,18 @@ final class WindowedJoinCheckTest {
                 .groupBy((key, _) -> key, Grouped.with("by-customer", Serdes.String(), Serdes.String()));
     }
 
-    private static KTable<Windowed<String>, String> hoursOf(KGroupedStream<String, String> customers) {
-        return customers.windowedBy(HOURS).reduce((_, newest) -> newest);
+    private static <K> KTable<Windowed<K>, String> hoursOf(KGroupedStream<K, String> records) {
+        return records.windowedBy(HOURS).reduce((_, newest) -> newest);
+    }
+
+    private static KStream<Windowed<String>, String> results(StreamsBuilder builder) {
+        return hoursOf(customers(builder)).toStream();
+    }
+
+    private static KStream<Windowed<String>, String> throughTopic(
+            StreamsBuilder builder, KStream<Windowed<String>, String> records, Serde<Windowed<String>> keys) {
+        records.to("windows", Produced.keySerde(keys));
+        return builder.stream("windows", Consumed.with(keys, null));
     }
 
     private static Repartitioned<Windowed<String>, String> hashed(String name) {
@@ -340,17 +728,24 @@ final class WindowedJoinCheckTest {
         }
     }
 
-    /** Returns how many customers have a result. */
+    private void assertMisses(Topology topology, String entry) throws InterruptedException {
+        assertThat(matches(topology, "deployment.accepted.changes", entry)).isBetween(1L, CUSTOMERS - 1L);
+    }
+
+    private void assertRefusedForMisses(Topology topology, String entry) throws InterruptedException {
+        assertMisses(topology, entry);
+        assertRefused(topology, entry);
+    }
+
+    /** Returns how many customers have a value in their last result. */
     private long matches(Topology topology, String... settings) throws InterruptedException {
         write("customers", "");
         harness.runToEnd(topology, settings);
         write("orders", "order of ");
         harness.runToEnd(topology, settings);
-        return harness.read("out", new StringDeserializer()).stream()
-                .filter(result -> result.value() != null)
-                .map(result -> result.key())
-                .distinct()
-                .count();
+        Map<String, String> last = new HashMap<>();
+        harness.read("out", new StringDeserializer()).forEach(result -> last.put(result.key(), result.value()));
+        return last.values().stream().filter(Objects::nonNull).count();
     }
 
     private void write(String topic, String keyPrefix) {

@@ -183,6 +183,7 @@ final class Rescales {
                                 ? new RepartitionTopic(topic.topic(), OptionalInt.of(count))
                                 : topic),
                 original.copartitioned(),
-                original.tables());
+                original.tables(),
+                original.keyLookups());
     }
 }
