@@ -316,7 +316,7 @@ public final class DeploymentCheck {
     public MendFeed createMendFeed(Supplier<TaskLayout> tasks, Orders.Source orders, Executor background) {
         Map<String, OutputPath> served = Maps.filterEntries(
                 corrections.paths(),
-                path -> OutputCheck.obstacleToMending(path.getKey(), path.getValue(), declared.accepted())
+                path -> OutputMarks.obstacleToMending(path.getKey(), path.getValue(), declared.accepted())
                         .isEmpty());
         return new MendFeed(
                 topology,

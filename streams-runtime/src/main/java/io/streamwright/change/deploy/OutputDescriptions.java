@@ -64,4 +64,10 @@ final class OutputDescriptions {
         }
         return steps;
     }
+
+    static boolean hasOtherOperators(TableOutput former, TableOutput now) {
+        return former.stores().equals(now.stores())
+                ? !former.steps().equals(now.steps())
+                : !former.operators().equals(now.operators());
+    }
 }
