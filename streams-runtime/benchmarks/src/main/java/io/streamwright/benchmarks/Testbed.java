@@ -149,7 +149,8 @@ final class Testbed implements AutoCloseable {
         return TopicWriter.open(log, topic, new ByteArraySerializer(), new ByteArraySerializer(), topic + "-loader");
     }
 
-    private LocalBroker broker() throws IOException, InterruptedException {
+    /** Returns the broker, which the first call starts. */
+    LocalBroker broker() throws IOException, InterruptedException {
         if (broker == null) {
             broker = LocalBroker.start(
                     directory.resolve("broker"),
@@ -166,6 +167,11 @@ final class Testbed implements AutoCloseable {
 
     TrialProcess launch(List<Trial> inOneJvm) throws IOException {
         return new TrialProcess(inOneJvm, jvmOptions);
+    }
+
+    /** Starts a JVM that runs a main class with the class path of an engine. */
+    TrialProcess launch(Engine engine, Class<?> main, List<String> arguments) throws IOException {
+        return new TrialProcess(engine, newDirectory("jvm"), jvmOptions, main, arguments);
     }
 
     /** Checks that the committed output is correct and accounts for at least this many steps. */

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** The measured JVM, as the driver sees it. Closing it sends SIGKILL. */
 final class TrialProcess implements AutoCloseable {
     private static final int SHOWN_LOG_LINES = 60;
+    private static final String LOG_FILE = "engine.log";
 
     private final List<Trial> trials;
     private final Path logFile;
@@ -25,25 +26,42 @@ final class TrialProcess implements AutoCloseable {
     TrialProcess(List<Trial> trials, List<String> jvmOptions) throws IOException {
         this.trials = trials;
         Trial trial = trials.get(0);
-        logFile = trial.directory().resolve("engine.log");
+        logFile = trial.directory().resolve(LOG_FILE);
+        List<String> options = new ArrayList<>(jvmOptions);
+        if (trial.mode() == Trial.Mode.FAILING) {
+            options.addFirst("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
+        }
+        List<String> files = new ArrayList<>();
+        for (Trial each : trials) {
+            files.add(Files.write(each.directory().resolve("trial.json"), Json.write(each))
+                    .toString());
+        }
+        process = start(trial.engine(), trial.directory(), options, TrialMain.class, files);
+    }
+
+    /** Starts a JVM that gets its work through {@link #send}. */
+    TrialProcess(Engine engine, Path directory, List<String> jvmOptions, Class<?> main, List<String> arguments)
+            throws IOException {
+        trials = List.of();
+        logFile = directory.resolve(LOG_FILE);
+        process = start(engine, directory, jvmOptions, main, arguments);
+    }
+
+    private static Process start(
+            Engine engine, Path directory, List<String> jvmOptions, Class<?> main, List<String> arguments)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--enable-native-access=ALL-UNNAMED");
-        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + trial.directory()));
-        if (trial.mode() == Trial.Mode.FAILING) {
-            command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
-        }
+        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + directory));
         // Compiler threads that end would take their CPU time out of the figures.
         command.add("-XX:-UseDynamicNumberOfCompilerThreads");
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName()));
-        for (Trial each : trials) {
-            command.add(Files.write(each.directory().resolve("trial.json"), Json.write(each))
-                    .toString());
-        }
-        process = new ProcessBuilder(command)
+        command.addAll(List.of("-cp", classPath(engine), main.getName()));
+        command.addAll(arguments);
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(logFile.toFile())
+                .redirectOutput(directory.resolve(LOG_FILE).toFile())
                 .start();
     }
 
@@ -73,6 +91,12 @@ final class TrialProcess implements AutoCloseable {
 
     /** Ends a trial of mode {@link Trial.Mode#DRIVEN}. */
     void requestResult() throws IOException {
+        send(new byte[0]);
+    }
+
+    /** Writes a line to the JVM's standard input. */
+    void send(byte[] line) throws IOException {
+        process.getOutputStream().write(line);
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
     }

@@ -5,18 +5,18 @@ import io.streamwright.log.client.KeyPartitioner;
 import java.util.SplittableRandom;
 
 /** Random numbers addressed by record index, so that a check can recompute any input record. */
-final class Draws {
+public final class Draws {
     private Draws() {}
 
-    static long at(long index) {
+    public static long at(long index) {
         return new SplittableRandom(index).nextLong();
     }
 
-    static int below(int bound, long index) {
+    public static int below(int bound, long index) {
         return Math.floorMod(at(index), bound);
     }
 
-    static int partitionOf(long key, int partitions) {
+    public static int partitionOf(long key, int partitions) {
         return KeyPartitioner.partition(Longs.toByteArray(key), partitions);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The number of results and the sum of their fingerprints, for more results than the heap can hold. Not thread-safe. */
-final class ResultDigest {
+public final class ResultDigest {
     private static final HashFunction HASH = Hashing.farmHashFingerprint64();
 
     /** The fingerprints of the results that can be updated, by those of their keys. */
@@ -20,13 +20,13 @@ final class ResultDigest {
     private long sum;
 
     /** Adds a result that is never updated. */
-    void add(byte[] key, byte @Nullable [] value) {
+    public void add(byte[] key, byte @Nullable [] value) {
         count++;
         sum += fingerprint(key, value);
     }
 
     /** Replaces the result of a key; null deletes it. */
-    void update(byte[] key, byte @Nullable [] value) {
+    public void update(byte[] key, byte @Nullable [] value) {
         long id = HASH.hashBytes(key).asLong();
         if (value == null) {
             latest.remove(id);
@@ -40,15 +40,18 @@ final class ResultDigest {
     }
 
     void verifyEqualTo(ResultDigest expected) {
-        verify(count() == expected.count(), "there are %s results instead of %s", count(), expected.count());
-        verify(sum() == expected.sum(), "some of the %s results are wrong", count());
+        summary().verifyEqualTo(expected.summary());
     }
 
-    private long count() {
-        return count + latest.size();
+    public Summary summary() {
+        return new Summary(count + latest.size(), latest.values().stream().reduce(sum, Long::sum));
     }
 
-    private long sum() {
-        return latest.values().stream().reduce(sum, Long::sum);
+    /** The state of a digest, which another process can compare with its own. */
+    public record Summary(long count, long sum) {
+        public void verifyEqualTo(Summary expected) {
+            verify(count == expected.count, "there are %s results instead of %s", count, expected.count);
+            verify(sum == expected.sum, "some of the %s results are wrong", count);
+        }
     }
 }

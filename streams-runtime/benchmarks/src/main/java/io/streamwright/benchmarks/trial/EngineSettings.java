@@ -3,6 +3,7 @@ package io.streamwright.benchmarks.trial;
 import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Pipeline;
 import io.streamwright.loop.MemoryBudget;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
@@ -63,13 +64,19 @@ public final class EngineSettings {
                 : 1;
     }
 
+    /** Returns the least that either library needs to run exactly-once. */
+    public static Properties defaults(String applicationId, String address, Path directory) {
+        Properties settings = new Properties();
+        settings.setProperty("application.id", applicationId);
+        settings.setProperty("bootstrap.servers", address);
+        settings.setProperty("state.dir", directory.resolve("state").toString());
+        settings.setProperty("processing.guarantee", "exactly_once_v2");
+        return settings;
+    }
+
     static Properties streams(Trial trial) {
         Engine engine = trial.engine();
-        Properties settings = new Properties();
-        settings.setProperty("application.id", trial.id());
-        settings.setProperty("bootstrap.servers", trial.address());
-        settings.setProperty("state.dir", trial.directory().resolve("state").toString());
-        settings.setProperty("processing.guarantee", "exactly_once_v2");
+        Properties settings = defaults(trial.id(), trial.address(), trial.directory());
         settings.setProperty(THREADS, Integer.toString(threads(trial)));
         if (engine.isKafkaStreams() && engine != Engine.KS_DEFAULT) {
             tune(trial, settings);

@@ -16,23 +16,34 @@ public final class TrialProgress {
     private static final Pattern REPARTITION =
             Pattern.compile("-(repartition|topic)$"); // the latter are of foreign-key joins
 
-    private final Trial trial;
+    private final String applicationId;
+    private final int partitionCount;
+    private final List<String> inputTopics;
+    private final String outputTopic;
     private final LogAdmin topics;
 
     /** The end offsets that were last found committed. */
     private Map<TopicPartition, Long> reached = Map.of();
 
     public TrialProgress(Trial trial, LogAdmin topics) {
-        this.trial = trial;
+        this(trial.id(), trial.input().partitions(), trial.inputTopics(), trial.outputTopic(), topics);
+    }
+
+    public TrialProgress(
+            String applicationId, int partitionCount, List<String> inputTopics, String outputTopic, LogAdmin topics) {
+        this.applicationId = applicationId;
+        this.partitionCount = partitionCount;
+        this.inputTopics = inputTopics;
+        this.outputTopic = outputTopic;
         this.topics = topics;
     }
 
     public List<TopicPartition> inputs() {
-        return partitions(trial.inputTopics().stream());
+        return partitions(inputTopics.stream());
     }
 
     public List<TopicPartition> outputs() {
-        return partitions(Stream.of(trial.outputTopic()));
+        return partitions(Stream.of(outputTopic));
     }
 
     /** Returns whether an earlier call has found the input and the repartition topics committed, and none has grown since. */
@@ -57,7 +68,7 @@ public final class TrialProgress {
     }
 
     ToLongFunction<TopicPartition> committedOffsets() {
-        Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(trial.id());
+        Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(applicationId);
         return partition ->
                 committed.getOrDefault(partition, new OffsetAndMetadata(0)).offset();
     }
@@ -70,13 +81,13 @@ public final class TrialProgress {
 
     List<TopicPartition> repartitions() {
         return partitions(topics.names().stream()
-                .filter(name -> name.startsWith(trial.id() + "-")
+                .filter(name -> name.startsWith(applicationId + "-")
                         && REPARTITION.matcher(name).find()));
     }
 
     private List<TopicPartition> partitions(Stream<String> names) {
-        return names.flatMap(topic -> IntStream.range(0, trial.input().partitions())
-                        .mapToObj(partition -> new TopicPartition(topic, partition)))
+        return names.flatMap(topic ->
+                        IntStream.range(0, partitionCount).mapToObj(partition -> new TopicPartition(topic, partition)))
                 .toList();
     }
 }
