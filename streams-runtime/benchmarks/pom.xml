@@ -55,6 +55,10 @@
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-streams</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-streams-test-utils</artifactId>
+        </dependency>
         <!-- For the count of the methods that a record runs. -->
         <dependency>
             <groupId>org.ow2.asm</groupId>
@@ -137,8 +141,9 @@
                                     <filterchain>
                                         <tokenfilter>
                                             <replacestring from="benchmarks.dsl" to="benchmarks.kafkastreams"/>
+                                            <replacestring from="kstream.SessionWindow;" to="kstream.internals.SessionWindow;"/>
                                             <replaceregex pattern="(runtime\.)?StreamsApp" replace="KafkaStreams" flags="g"/>
-                                            <replaceregex pattern="io\.streamwright\.(?!benchmarks)" replace="org.apache.kafka.streams."/>
+                                            <replaceregex pattern="io\.streamwright\.(?!benchmarks)(testing\.)?" replace="org.apache.kafka.streams."/>
                                         </tokenfilter>
                                     </filterchain>
                                 </copy>

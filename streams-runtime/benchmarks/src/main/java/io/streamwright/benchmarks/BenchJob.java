@@ -3,6 +3,7 @@ package io.streamwright.benchmarks;
 import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
+import io.streamwright.benchmarks.wide.Row;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.Launcher;
 import io.streamwright.cli.launch.UsageException;
@@ -45,7 +46,7 @@ public final class BenchJob extends Job {
 
     @Parameters(
             paramLabel = "WORKLOAD",
-            description = "${COMPLETION-CANDIDATES} (default: all but scattered and threads).")
+            description = "${COMPLETION-CANDIDATES} (default: all but scattered, threads and wide).")
     List<Workload> workloadArguments = new ArrayList<>();
 
     @Option(names = "--workloads", paramLabel = "WORKLOAD", arity = "1..*", description = "The same as WORKLOAD.")
@@ -78,7 +79,7 @@ public final class BenchJob extends Job {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, a pod, cdc, scattered, threads, failures or partitions alone).")
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, a pod, cdc, scattered, threads, wide, failures or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -149,6 +150,13 @@ public final class BenchJob extends Job {
             description = "The parts of the workload threads: ${COMPLETION-CANDIDATES} (default: all).")
     List<ThreadsRun.Program> programs = new ArrayList<>();
 
+    @Option(
+            names = "--rows",
+            paramLabel = "NAME",
+            arity = "1..*",
+            description = "The rows or families of the workload wide (default: all). An unknown name lists them.")
+    List<String> rowNames = new ArrayList<>();
+
     @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
     @Between(max = 2000)
     int scale = 100;
@@ -191,11 +199,16 @@ public final class BenchJob extends Job {
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean sustainedOnly = plan.keySet().stream()
                 .allMatch(workload -> workload == Workload.FAILURES || Workload.NEXMARK.contains(workload));
-        boolean longOnly =
-                Set.of(Workload.CDC, Workload.SCATTERED, Workload.THREADS).containsAll(plan.keySet());
+        boolean longOnly = Set.of(Workload.CDC, Workload.SCATTERED, Workload.THREADS, Workload.WIDE)
+                .containsAll(plan.keySet());
         Optional<Pod> pod = podMebibytes.map(Pod::new);
         List<String> options = new ArrayList<>(pod.map(Pod::jvmOptions)
                 .orElse(List.of(plan.containsKey(Workload.THREADS) ? ThreadsRun.HEAP : "-Xmx1g")));
+        boolean wide = plan.containsKey(Workload.WIDE);
+        if (wide) {
+            options.add(WideRun.FIXED_HEAP);
+        }
+        List<Row> rows = wide ? WideRun.select(rowNames) : List.of();
         options.addAll(jvmOptions);
         int runs =
                 runCount.orElse(pod.isPresent() || longOnly || quick || backlog || ledgerOnly || sustainedOnly ? 1 : 3);
@@ -217,6 +230,10 @@ public final class BenchJob extends Job {
             if (recordPath) {
                 RecordPaths.print(testbed, console);
                 return true;
+            }
+            if (wide) {
+                return WideRun.compare(
+                        testbed, rows, plan.getOrDefault(Workload.WIDE, List.of()), scale, runs, console);
             }
             Suite suite = new Suite(
                     testbed,
@@ -278,13 +295,17 @@ public final class BenchJob extends Job {
                     ? Workload.BACKLOG
                     : quick
                             ? Workload.QUICK
-                            : List.copyOf(EnumSet.complementOf(EnumSet.of(Workload.SCATTERED, Workload.THREADS)));
+                            : List.copyOf(EnumSet.complementOf(
+                                    EnumSet.of(Workload.SCATTERED, Workload.THREADS, Workload.WIDE)));
         }
         if (chosen.isEmpty() && quick) {
             chosen = List.of(Engine.KS_TUNED, Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
         }
         if (workloads.contains(Workload.THREADS) && Set.copyOf(workloads).size() > 1) {
             throw new UsageException("the workload threads has a larger heap, so run it without others");
+        }
+        if (workloads.contains(Workload.WIDE) && Set.copyOf(workloads).size() > 1) {
+            throw new UsageException("the workload wide has a method of its own, so run it without others");
         }
         Map<Workload, List<Engine>> plan = new EnumMap<>(Workload.class);
         for (Workload workload : workloads) {

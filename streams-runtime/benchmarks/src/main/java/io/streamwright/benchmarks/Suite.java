@@ -123,7 +123,7 @@ final class Suite {
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
             case FAILURES -> failures(engines);
-            case THREADS -> throw new IllegalArgumentException("ThreadsRun runs this workload");
+            case THREADS, WIDE -> throw new IllegalArgumentException(workload + " has a run of its own");
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
     }

@@ -73,6 +73,8 @@ enum Workload {
     FAILURES,
     /** Backlogs on 64 partitions with 1, 4 and 16 threads; see {@link ThreadsRun}. */
     THREADS,
+    /** Each feature at two sizes; see {@link WideRun}. Runs only if it is named. */
+    WIDE,
     /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
     DATABASE;
 
@@ -108,7 +110,7 @@ enum Workload {
             case LARGE_JOIN, LARGE_SESSIONS, CDC, LARGE_ROWS -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
-            case PARTITIONS, SCATTERED, FAILURES, THREADS ->
+            case PARTITIONS, SCATTERED, FAILURES, THREADS, WIDE ->
                 throw new IllegalStateException("the input of " + this + " depends on the options");
         };
     }
@@ -157,14 +159,14 @@ enum Workload {
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64, THREADS -> Set.of(Engine.KS_TUNED);
-                    case PARTITIONS, RESTORE -> Set.of(Engine.KS_DEFAULT);
+                    case PARTITIONS, RESTORE, WIDE -> Set.of(Engine.KS_DEFAULT);
                     case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                         Set.<Engine>of();
                     case FAILURES -> Set.of(Engine.KS_TUNED, Engine.KS_TRANSACTIONAL);
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (NEXMARK.contains(this)
-                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS, FAILURES, THREADS)
+                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS, FAILURES, THREADS, WIDE)
                         .contains(this)) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
@@ -180,6 +182,7 @@ enum Workload {
         }
         return switch (this) {
             case PASS_THROUGH -> true;
+            case WIDE -> engine == Engine.STREAMWRIGHT_KAFKA || engine == Engine.KS_DEFAULT;
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT, Q5, Q7, Q8, Q11, Q17, Q19 ->
                 engine != Engine.PLAIN_CLIENTS;
             case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
