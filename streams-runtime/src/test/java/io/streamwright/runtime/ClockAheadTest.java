@@ -6,10 +6,13 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Lists;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.Joined;
@@ -577,6 +580,69 @@ class ClockAheadTest {
         run(builder.build(), id);
 
         assertThat(counted(id, "device")).isEqualTo(200);
+    }
+
+    @Test
+    void extractorAndBacklogOfTwoInputs_recordThatIsAheadDoesNotHoldItsPartitionBack() throws InterruptedException {
+        String id = create(1);
+        harness.createTopic("other-in", 1);
+        write(id, "device", 0, 10, _ -> nowMs);
+        write(id, "ahead", 0, 1, _ -> nowMs);
+        write(id, "device", 10, 100, _ -> nowMs);
+        write("other", "device", 0, 100, _ -> nowMs);
+
+        run(extracting(Shape.WINDOWS, id, "other-in"), id);
+
+        assertThat(counted(id, "device")).isEqualTo(200);
+    }
+
+    @Test
+    void extractorAndFirstRecordsAreAhead_othersCountAndFailuresAreHandledInTurn() throws InterruptedException {
+        String id = create(1);
+        write(id, "ahead", 0, 50, _ -> nowMs);
+        write(id, "broken", 0, 1, _ -> nowMs);
+        write(id, "device", 0, 100, _ -> nowMs);
+        harness.createTopic("dead", 1);
+
+        run(
+                extracting(Shape.WINDOWS, id),
+                id,
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName(),
+                "errors.dead.letter.queue.topic.name",
+                "dead");
+
+        assertThat(counted(id, "device")).isEqualTo(100);
+        assertThat(counted(id, "ahead")).isEqualTo(50);
+        assertThat(harness.readBytes("dead")).hasSize(1);
+    }
+
+    @Test
+    void extractorMakesForecasts_theyCloseTheirWindows() throws InterruptedException {
+        String id = create(1);
+        write(id, "ahead", 0, 20, _ -> nowMs);
+
+        run(extracting(Shape.FINAL_WINDOWS, id), id);
+
+        assertThat(counted(id, "ahead")).isEqualTo(18);
+    }
+
+    /** Takes the time from a reading's number. Those of the key "ahead" are a minute apart. */
+    private Topology extracting(Shape shape, String id, String... moreInputs) {
+        Consumed<String, String> consumed = Consumed.with((record, _) -> {
+            int reading = Integer.parseInt(record.value().toString().substring("reading-".length()));
+            if (record.key().toString().startsWith("broken")) {
+                throw new IllegalArgumentException("no time");
+            }
+            return record.key().toString().startsWith("ahead")
+                    ? startMs + (60 + reading) * MINUTE_MS
+                    : punctual(reading);
+        });
+        var builder = new StreamsBuilder();
+        shape.results
+                .apply(builder.stream(Lists.asList(id + "-in", moreInputs), consumed))
+                .to(id + "-out");
+        return builder.build();
     }
 
     @ParameterizedTest

@@ -100,6 +100,11 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     @Override
+    public long previewTimestamp(TopicPartition partition, LogRecord record, long partitionTime) {
+        return source.previewTimestamp(partition, record, partitionTime);
+    }
+
+    @Override
     public void process(Record<@Nullable Object, @Nullable Object> record) {
         long effects = context.cursor().effects();
         context.cursor().undoLog().giveUp(); // the skipped offsets depend on the effects
@@ -157,6 +162,11 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
             public @Nullable Record<@Nullable Object, @Nullable Object> decode(
                     TopicPartition partition, LogRecord record, long partitionTime) {
                 return inner.decode(partition, record, partitionTime);
+            }
+
+            @Override
+            public long previewTimestamp(TopicPartition partition, LogRecord record, long partitionTime) {
+                return inner.previewTimestamp(partition, record, partitionTime);
             }
 
             @Override

@@ -164,6 +164,25 @@ final class SourceStep extends GraphNode implements InputSource {
         return decoded;
     }
 
+    @Override
+    public long previewTimestamp(TopicPartition partition, LogRecord record, long partitionTime) {
+        if (takesRecordTimestamp) {
+            return record.timestamp();
+        }
+        Headers headers = new RecordHeaders(record.headers());
+        String topic = task.declaredName(partition.topic());
+        task.cursor().moveTo(this);
+        try {
+            Object key = keys.deserialize(topic, headers, record.key());
+            Object value = values.deserialize(topic, headers, record.value());
+            return extractor.extract(consumerRecord(partition, record, key, value, headers), partitionTime);
+        } catch (Exception _) { // the handler gets the failure when the record is decoded
+            return ConsumerRecord.NO_TIMESTAMP;
+        } finally {
+            task.cursor().moveTo(null);
+        }
+    }
+
     @Nullable
     Object readKey(TopicPartition partition, LogRecord record) {
         return keys.deserialize(

@@ -1,13 +1,9 @@
 package io.streamwright.task.input;
 
-import com.google.common.collect.Iterables;
 import com.google.common.math.LongMath;
-import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides how far a record that is ahead of the wall clock advances its partition's time.
@@ -67,11 +63,11 @@ public final class AheadRecords {
 
     /** Takes the partition's next record, and returns the time that it has reached with that; -1 if it does not advance. */
     public long admit(long timestamp) {
-        return admit(timestamp, List::of);
+        return admit(timestamp, () -> false);
     }
 
-    /** As {@link #admit(long)}, given that record and those that are queued behind it. */
-    long admit(long timestamp, Supplier<Iterable<LogRecord>> queued) {
+    /** As {@link #admit(long)}, given whether a punctual record is queued behind that one. */
+    long admit(long timestamp, BooleanSupplier isPunctualQueued) {
         if (!isAhead(timestamp)) {
             punctualRecords++;
             isInRun = false;
@@ -88,36 +84,12 @@ public final class AheadRecords {
             return TaskTime.UNKNOWN;
         }
         boolean isNearlyAll = runRecords / RUN_PER_PUNCTUAL_RECORD >= Math.max(punctualRecords, hadForecasts ? 0 : 1)
-                && !endsAtPunctualRecord(timestamp, queued.get());
+                && (runRecords >= SEARCHED_RECORDS || !isPunctualQueued.getAsBoolean());
         boolean hasLasted = nowMs - runStartedAtMs >= RECENT_MS && timestamp - nowMs <= PLAUSIBLE_AHEAD_MS;
         if (isNearlyAll || hasLasted) {
             return timestamp;
         }
         return runFirstTimestamp <= limitMs ? nowMs : TaskTime.UNKNOWN;
-    }
-
-    /** The queued records tell nothing if an extractor has replaced their timestamps. */
-    private boolean endsAtPunctualRecord(long timestamp, Iterable<LogRecord> queued) {
-        Iterator<LogRecord> records = queued.iterator();
-        return runRecords < SEARCHED_RECORDS
-                && records.hasNext()
-                && records.next().timestamp() == timestamp
-                && placeInTime(timestamp, queued) < timestamp;
-    }
-
-    /**
-     * Returns the timestamp by which a held record is ordered among other partitions: that of the next punctual record. With its own,
-     * the records behind it would wait until the other partitions have made them late.
-     *
-     * @param queued that record and those behind it
-     */
-    long placeInTime(long timestamp, Iterable<LogRecord> queued) {
-        for (LogRecord record : Iterables.limit(queued, (int) Math.max(1, SEARCHED_RECORDS - runRecords))) {
-            if (record.timestamp() <= limitMs) {
-                return record.timestamp();
-            }
-        }
-        return timestamp;
     }
 
     /** Continues at a committed partition time, which is all that is known of the records that an earlier owner has read. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -66,7 +67,8 @@ public final class InputQueue {
     private @Nullable AheadRecords ahead;
     private boolean judgesUnmarked;
     private boolean mayHaveMarks;
-    private final Supplier<Iterable<LogRecord>> queued = this::queued;
+    private final NextPunctual nextPunctual = new NextPunctual();
+    private final BooleanSupplier isPunctualQueued = this::isPunctualQueued;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -187,6 +189,7 @@ public final class InputQueue {
         size = 0;
         hidden = 0;
         lookedAhead = 0;
+        nextPunctual.clear();
         fetchedOffset = offset;
         offsetBeforeHanded = NOT_HANDED;
         this.partitionTime = partitionTime;
@@ -234,6 +237,7 @@ public final class InputQueue {
         firstBatch = fetched.isEmpty() ? firstBatch : fetched.element();
         nextInFirst = 0;
         lookedAhead = 0;
+        nextPunctual.clear();
         partitionTime = earlierPartitionTime;
         countHidden();
         keepFrom(offset);
@@ -311,6 +315,7 @@ public final class InputQueue {
         int unprocessed = firstBatch.records.size() - nextInFirst;
         size -= unprocessed;
         lookedAhead = 0;
+        nextPunctual.clear();
         removeFirstBatch();
         return unprocessed;
     }
@@ -357,17 +362,29 @@ public final class InputQueue {
                 drop();
             } else {
                 long timestamp = firstBatch.head.timestamp();
-                long judgedMs = ahead == null ? timestamp : ahead.admit(timestamp, queued);
+                long judgedMs = ahead == null ? timestamp : ahead.admit(timestamp, isPunctualQueued);
                 long timeMs = judgesUnmarked ? judgedMs : timestamp;
                 if (mark != null) {
                     timeMs = Math.min(timestamp, AheadMark.writersTimeMs(mark));
                 }
                 firstBatch.headTimeMs = timeMs;
-                firstBatch.headOrderMs =
-                        ahead == null || timeMs == timestamp ? timestamp : ahead.placeInTime(timestamp, queued());
+                firstBatch.headTimestamp = timestamp;
+                firstBatch.isHeadHeld = timeMs != timestamp && ahead != null && ahead.isAhead(timestamp);
             }
         }
         return size > hidden ? firstBatch.head : null;
+    }
+
+    private boolean isPunctualQueued() {
+        return nextPunctualMs() != TaskTime.UNKNOWN;
+    }
+
+    private long nextPunctualMs() {
+        return nextPunctual.find(
+                queued(),
+                size,
+                record -> source.previewTimestamp(partition, KeptInput.copyOf(record), partitionTime),
+                Objects.requireNonNull(ahead)::isAhead);
     }
 
     private Iterable<LogRecord> queued() {
@@ -377,11 +394,12 @@ public final class InputQueue {
     }
 
     /**
-     * Returns the timestamp by which the record that {@link #peek} returned is ordered among other partitions. It is the record's own, unless
-     * that is ahead of the wall clock.
+     * Returns the timestamp by which the record that {@link #peek} returned is ordered among other partitions. For a held record
+     * it is that of the next punctual one. With its own, the records behind it would wait until the other partitions have made them late.
      */
     public long nextTimestamp() {
-        return firstBatch.headOrderMs;
+        long punctualMs = firstBatch.isHeadHeld ? nextPunctualMs() : TaskTime.UNKNOWN;
+        return punctualMs == TaskTime.UNKNOWN ? firstBatch.headTimestamp : punctualMs;
     }
 
     /** Returns the time to which the record that {@link #peek} returned advances the partition, if it is higher. */
@@ -410,6 +428,7 @@ public final class InputQueue {
         }
         partitionTime = Math.max(partitionTime, firstBatch.headTimeMs);
         firstBatch.head = null;
+        firstBatch.isHeadHeld = false;
         drop();
         return taken;
     }
@@ -466,6 +485,7 @@ public final class InputQueue {
         }
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
+        nextPunctual.headRemoved();
         if (++nextInFirst == firstBatch.records.size()) {
             removeFirstBatch();
             if (handOver != null) {
@@ -502,7 +522,8 @@ public final class InputQueue {
 
         private @Nullable LogRecord rawHead;
         private long headTimeMs;
-        private long headOrderMs;
+        private long headTimestamp;
+        private boolean isHeadHeld;
 
         /** Keeps the compiler from removing the reads of {@link #prefetch}. */
         @SuppressWarnings("UnusedVariable")

@@ -21,6 +21,9 @@ public interface InputSource {
     @Nullable
     Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime);
 
+    /** Returns the timestamp that {@link #decode} would give a record, or else a negative number. It calls no handler and reports no drop. */
+    long previewTimestamp(TopicPartition partition, LogRecord record, long partitionTime);
+
     /** Passes a record through the graph, returning after all its results are processed. */
     void process(Record<@Nullable Object, @Nullable Object> record);
 

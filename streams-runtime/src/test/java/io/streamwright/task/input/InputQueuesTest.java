@@ -193,6 +193,11 @@ class InputQueuesTest {
             }
 
             @Override
+            public long previewTimestamp(TopicPartition partition, LogRecord record, long partitionTime) {
+                return record.timestamp();
+            }
+
+            @Override
             public void process(Record<@Nullable Object, @Nullable Object> record) {
                 throw new UnsupportedOperationException("nothing is processed here");
             }
