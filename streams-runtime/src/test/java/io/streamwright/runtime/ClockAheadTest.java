@@ -28,6 +28,7 @@ import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.state.WindowStore;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.common.utils.Utils;
@@ -643,6 +645,71 @@ class ClockAheadTest {
                 .apply(builder.stream(Lists.asList(id + "-in", moreInputs), consumed))
                 .to(id + "-out");
         return builder.build();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cacheEmitsARecordThatIsAheadFirst_olderOnesBehindItCount(boolean inOwnStore) throws InterruptedException {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        KStream<String, String> updates = builder.<String, String>stream(id + "-in")
+                .groupByKey()
+                .reduce((_, latest) -> latest)
+                .toStream();
+        (inOwnStore ? filed(updates, builder) : Shape.WINDOWS.results.apply(updates)).to(id + "-out");
+        Topology topology = builder.build();
+        write(id, "device", 0, 1, this::punctual);
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        run(topology, id);
+
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        harness.write(
+                id + "-in",
+                IntStream.range(1, 100)
+                        .mapToObj(n -> record(id, "device" + n, n, punctual(n)))
+                        .toList());
+        run(topology, id);
+
+        assertThat(counted(id, "device")).isEqualTo(100);
+    }
+
+    /** Files each record in a store that keeps two minutes, and forwards what the store then has of it. */
+    private static KStream<String, String> filed(KStream<String, String> records, StreamsBuilder builder) {
+        builder.addStateStore(Stores.windowStoreBuilder(
+                Stores.inMemoryWindowStore("filed", ofMinutes(2), ofMinutes(1), false),
+                Serdes.String(),
+                Serdes.String()));
+        return records.processValues(
+                () -> new ContextualFixedKeyProcessor<String, String, String>() {
+                    @Override
+                    public void process(FixedKeyRecord<String, String> record) {
+                        WindowStore<String, String> store = context().getStateStore("filed");
+                        store.put(record.key(), "1", record.timestamp());
+                        if (store.fetch(record.key(), record.timestamp()) != null) {
+                            context().forward(record.withValue("1"));
+                        }
+                    }
+                },
+                "filed");
+    }
+
+    @Test
+    void onlyRecordsThatAreAheadPassAfterARestart_theyCloseWindowsInTheNextTask() throws InterruptedException {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        KStream<String, String> kept =
+                builder.<String, String>stream(id + "-in").filter((key, _) -> !key.startsWith("other"));
+        Shape.FINAL_WINDOWS.results.apply(kept.repartition()).to(id + "-out");
+        Topology topology = builder.build();
+        write(id, "device", 0, 1, this::punctual);
+        run(topology, id);
+
+        write(id, "ahead", 0, 1, _ -> nowMs + 50 * MINUTE_MS);
+        write(id, "other", 0, 50, this::punctual);
+        write(id, "ahead", 1, 2, _ -> nowMs + 50 * MINUTE_MS);
+        run(topology, id);
+
+        assertThat(counted(id, "device")).isEqualTo(1);
     }
 
     @ParameterizedTest

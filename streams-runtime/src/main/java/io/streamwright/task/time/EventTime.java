@@ -143,6 +143,7 @@ public final class EventTime implements TableGate.Upstream {
         transactionOpen = false;
         initOperators.run();
         decideWaits();
+        clocks.nodes().forEach(NodeTime::noteEmptyCaches);
     }
 
     private void followLayout(OffsetValues saved) {
@@ -423,7 +424,11 @@ public final class EventTime implements TableGate.Upstream {
         if (needsReadings) {
             applyReadings();
         }
-        if ((passes || owesResults()) && !clocks.isHeld()) {
+        boolean needsPass = (passes || owesResults()) && !clocks.isHeld();
+        if (!needsPass) {
+            emitPending.run();
+        }
+        if (needsPass || (!clocks.isHeld() && clocks.awaitPass())) {
             long nextMs = Math.max(taskTime.streamTime(), clocks.isCut() ? UNKNOWN : nextStreamTimeMs());
             clocks.pass(visitNodes, node -> node.takeStreamTime(nextMs, punctuateNode));
             if (!owesResults()) {
@@ -431,8 +436,6 @@ public final class EventTime implements TableGate.Upstream {
                 taskTime.advance(nextMs);
                 streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
             }
-        } else {
-            emitPending.run();
         }
         if (!outputs.isEmpty()) {
             clocks.readInputs();
@@ -447,6 +450,7 @@ public final class EventTime implements TableGate.Upstream {
             decideUrgency();
         }
         clocks.horizon.release(queues);
+        clocks.nodes().forEach(NodeTime::noteEmptyCaches);
         clocks.noteHeldRecords(false);
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();

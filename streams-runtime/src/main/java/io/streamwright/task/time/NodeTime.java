@@ -83,6 +83,9 @@ public final class NodeTime {
 
     private long newestMs = UNKNOWN;
     private long newestForwardedMs = UNKNOWN;
+    /** What a held timestamp stood for when the caches were last empty. No older record can come out of them behind it. */
+    private long flushedMs = UNKNOWN;
+
     private long shiftMs;
     private long storeTimeMs = UNKNOWN;
     private long streamTimeMs = UNKNOWN;
@@ -116,6 +119,11 @@ public final class NodeTime {
     /** Notes that the node writes a topic that the application reads. */
     void feedsTasks() {
         feedsTasks = true;
+    }
+
+    /** Gives a sink the newest timestamp that its task has committed, from which a run of held timestamps continues. */
+    void resumeAt(long writtenMs) {
+        newestMs = writtenMs;
     }
 
     /** Notes a record that has reached the node. */
@@ -307,7 +315,10 @@ public final class NodeTime {
             boolean isAhead = timeMs > newestMs && (timeOf(timeMs) < timeMs || task.horizon.isAhead(timeMs));
             long reachedMs = storeWaits ? storeTimeMs : Math.max(newestMs, timeOf(causeMs));
             if (isAhead) {
-                return task.runOf(store).admit(timeMs, reachedMs, storedMs);
+                HeldRun ofStore = task.runOf(store);
+                long limitMs = ofStore.admit(timeMs, reachedMs, storedMs);
+                boolean isHeld = task.horizon.holds() && timeOf(causeMs) < causeMs;
+                return isHeld ? Math.min(limitMs, ofStore.lagging(flushedMs)) : limitMs;
             }
             task.runOf(store).end();
             return storeWaits ? Math.min(timeMs, storeTimeMs) : timeMs;
@@ -319,6 +330,10 @@ public final class NodeTime {
             return UNKNOWN;
         }
         return task.horizon.holds() ? timeMs : Long.MAX_VALUE;
+    }
+
+    void noteEmptyCaches() {
+        flushedMs = task.horizon.holds() ? timeOf(Long.MAX_VALUE) : UNKNOWN;
     }
 
     /**

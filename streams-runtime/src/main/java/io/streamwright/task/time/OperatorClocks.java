@@ -140,6 +140,11 @@ public final class OperatorClocks {
         runs.values().forEach(run -> run.save(saved));
     }
 
+    /** Returns whether a run of held timestamps will advance a clock in the next pass. */
+    boolean awaitPass() {
+        return horizon.holds() && clocks.values().stream().anyMatch(SharedClock::awaitsPass);
+    }
+
     void operatorsChanged() {
         waiting = null;
     }

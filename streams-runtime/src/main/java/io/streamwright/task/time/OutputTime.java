@@ -21,6 +21,7 @@ final class OutputTime {
         this.topic = topic;
         this.sinks = sinks;
         this.last = WriterProgress.load(topic, saved, UNKNOWN).orElse(WriterProgress.NONE);
+        sinks.forEach(sink -> sink.resumeAt(last.newestMs()));
     }
 
     WriterProgress last() {

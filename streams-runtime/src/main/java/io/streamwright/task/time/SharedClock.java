@@ -49,6 +49,9 @@ final class SharedClock implements OperatorClock {
     private boolean waits;
     private long newestMs;
     private long timeMs;
+    /** What the run of held timestamps has reached. It waits for a pass, because caches may still have older records. */
+    private long runMs = NONE;
+
     /** The {@link NodeTime#firmMs} of the last pass. */
     private long firmMs = NONE;
 
@@ -117,19 +120,19 @@ final class SharedClock implements OperatorClock {
             mark = task.currentMark();
             long markedNewestMs = newestMs;
             long markedTimeMs = timeMs;
+            long markedRunMs = runMs;
             task.keep(() -> {
                 newestMs = markedNewestMs;
                 timeMs = markedTimeMs;
+                runMs = markedRunMs;
             });
         }
-        if (task.horizon.holds()) {
-            long reachedMs = NONE;
-            for (NodeTime user : users) {
-                reachedMs = Math.max(reachedMs, user.timeOf(timestamp));
-            }
-            newestMs = Math.max(newestMs, run.admit(timestamp, reachedMs, newestMs));
+        long reachedMs = task.horizon.holds() ? reachedBy(timestamp) : timestamp;
+        if (reachedMs < timestamp) {
+            runMs = run.admit(timestamp, reachedMs, newestMs);
         } else {
             run.end();
+            runMs = NONE;
             newestMs = Math.max(newestMs, timestamp);
         }
         task.decideWaits();
@@ -137,6 +140,19 @@ final class SharedClock implements OperatorClock {
             timeMs = Math.max(timeMs, newestMs);
         }
         return timeMs;
+    }
+
+    private long reachedBy(long timestamp) {
+        long reachedMs = NONE;
+        for (NodeTime user : users) {
+            reachedMs = Math.max(reachedMs, user.timeOf(timestamp));
+        }
+        return reachedMs;
+    }
+
+    /** Returns whether a run of held timestamps will advance the clock in the next pass. */
+    boolean awaitsPass() {
+        return runMs > newestMs;
     }
 
     @Override
@@ -151,6 +167,7 @@ final class SharedClock implements OperatorClock {
         long incomingMs = users.stream().mapToLong(NodeTime::firmMs).reduce(Long.MAX_VALUE, Math::min);
         checkState(incomingMs >= firmMs, "the watermark before %s went back from %s to %s", key, firmMs, incomingMs);
         firmMs = incomingMs;
+        newestMs = Math.max(newestMs, runMs);
         timeMs = nextMs();
         listener.run();
     }
