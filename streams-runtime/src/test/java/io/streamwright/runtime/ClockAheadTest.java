@@ -2,7 +2,9 @@ package io.streamwright.runtime;
 
 import static io.streamwright.runtime.AppHarness.LONG;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,8 +26,12 @@ import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowStore;
@@ -724,6 +730,47 @@ class ClockAheadTest {
         run(Shape.FINAL_WINDOWS, id);
 
         assertThat(counted(id, "forecast")).isEqualTo(18);
+    }
+
+    @Test
+    void inputStopsAndTheWallClockPassesTheRecord_heartbeatsStillCloseWindows() {
+        String id = create(1);
+        var builder = new StreamsBuilder();
+        Shape.rows(builder.<String, String>stream(id + "-in")
+                        .process(Heartbeats::new)
+                        .groupByKey()
+                        .windowedBy(TimeWindows.ofSizeAndGrace(ofSeconds(1), ofSeconds(5)))
+                        .emitStrategy(EmitStrategy.onWindowClose())
+                        .count())
+                .to(id + "-out");
+        try (StreamsApp app = withoutState(builder.build(), id)) {
+            app.start();
+            write(id, "device", 0, 1, _ -> System.currentTimeMillis());
+            write(id, "ahead", 0, 1, _ -> System.currentTimeMillis() + 4_000);
+
+            await().atMost(LONG).until(() -> counted(id, "device") == 1);
+        }
+    }
+
+    /** Forwards its input, and from then on the time of the wall clock. */
+    private static final class Heartbeats extends ContextualProcessor<String, String, String, String> {
+        private boolean hasInput;
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            context.schedule(ofMillis(100), PunctuationType.WALL_CLOCK_TIME, timeMs -> {
+                if (hasInput) {
+                    context.forward(new Record<>("heartbeat", "", timeMs));
+                }
+            });
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            hasInput = true;
+            context().forward(record);
+        }
     }
 
     @Test

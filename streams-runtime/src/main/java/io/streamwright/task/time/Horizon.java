@@ -105,9 +105,8 @@ final class Horizon {
             return timestamp;
         }
         long nowMs = Objects.requireNonNull(clock).nowMs();
-        // Then it has another origin, such as a wall-clock punctuation. Otherwise one absurd timestamp would stop those
-        // for good.
-        boolean isOfOtherOrigin = timestamp <= nowMs && nowMs < heldMs;
+        // Then it has another origin, such as a wall-clock punctuation, which must go on while the input does not.
+        boolean isOfOtherOrigin = timestamp <= nowMs && (nowMs < heldMs || heldMs < timestamp);
         return isOfOtherOrigin ? timestamp : reachedMs;
     }
 
