@@ -42,13 +42,13 @@ public final class DeadLetter {
         VOID("a restore or reset has gone back to before the failure"),
         /** The record, or the one that a call had got from it, did not fit into the dead letter, and no topic has it. */
         UNAVAILABLE("the record did not fit into the dead letter, and no topic has it"),
-        /** The record is a row of a table or a compacted topic, and its key has a later record or edit. Only operators that read it as a stream of events get it, and none if its key was erased. */
-        SUPERSEDED("its table has a newer row or a deletion"),
-        /** The record is a row of a table, and its topic does not show whether there is a newer one. Or an edit may have outdated the record. */
+        /** The record is a row of a table or of a compacted input or output, and its key has a later record or edit. Only operators that read it as a stream of events get it, and none if its key was erased. */
+        SUPERSEDED("its table or output has a newer row or a deletion"),
+        /** A table, or an output in which only the last record of a key counts, may have a newer record, and the topics do not tell. Or an edit may have outdated the record. */
         UNORDERED(
-                "its table may have a newer row: that has other keys or inputs, or the topic has lost records, or a savepoint was edited since."
-                        + " Write the newest record of its key to the input again. Or, if only the later records that the topic still has for that key matter, replay it with --accept "
-                        + DeadLetterQueue.UNORDERED_ROWS);
+                "a table or output may have a newer record of its key, and neither the topics nor the notes of edits tell."
+                        + " If it has none, replay the record with --accept " + DeadLetterQueue.UNORDERED_ROWS
+                        + ". Otherwise leave it out, or replay it so and then write the newest record of that key to the input again");
 
         private final String reason;
 

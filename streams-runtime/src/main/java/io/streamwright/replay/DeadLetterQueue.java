@@ -305,8 +305,6 @@ public final class DeadLetterQueue {
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
         Multiset<String> unread = TreeMultiset.create();
         var withEffects = new DigestTable();
-        var newer = new NewerRecords(
-                application, scan.history().image().deployment().state().graph());
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
             if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
@@ -330,7 +328,6 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
-            newer.add(deadLetter, input.get());
             scan.history().askAbout(deadLetter.headers(), scan.topic(), check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.put(deadLetter.inputId(), 0);
@@ -368,7 +365,6 @@ public final class DeadLetterQueue {
                     + " That holds for a late record, for an asynchronous call itself, and if only a step was skipped");
         }
         ofStores.forEach(warnings);
-        newer.warnings().forEach(warnings);
         return sources;
     }
 

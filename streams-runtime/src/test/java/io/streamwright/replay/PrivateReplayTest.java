@@ -147,47 +147,6 @@ final class PrivateReplayTest {
     }
 
     @Test
-    void recordBehindAPurgedRepartitionIsReplayed_saysThatNewerOnesMayHaveGoneBefore() throws InterruptedException {
-        builder.<String, String>stream("in")
-                .repartition(Repartitioned.as("again"))
-                .mapValues(this::checked)
-                .to("out");
-        harness.write("in", "ann", "bad", "ann", "new");
-        run();
-        String topic = harness.log().topics().names().stream()
-                .filter(name -> name.endsWith("-again-repartition"))
-                .findAny()
-                .orElseThrow();
-        harness.log()
-                .topics()
-                .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(topic, 0))));
-
-        fixAndReplay();
-
-        assertThat(warnings).singleElement().asString().contains("may have gone before the replayed ones");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"ann, true", "bob, false"})
-    void recordOfAStatelessCopyIsReplayed_saysWhetherNewerOnesOfItsKeyHaveGoneBefore(
-            String laterKey, boolean isOvertaken) throws InterruptedException {
-        builder.<String, String>stream("in").mapValues(this::checked).to("out");
-        harness.write("in", "ann", "bad", laterKey, "new");
-        run();
-
-        fixAndReplay();
-
-        assertThat(warnings)
-                .hasSize(isOvertaken ? 1 : 0)
-                .allMatch(line -> line.startsWith("newer records of 1 keys of in-0 have gone before"));
-        if (isOvertaken) {
-            assertThat(run()).containsEntry("ann", "bad");
-            harness.write("in", "ann", "new");
-            assertThat(run()).containsEntry("ann", "new");
-        }
-    }
-
-    @Test
     void statelessApplicationRuns_takesTheRecordWithItsPosition() throws Exception {
         var seen = new CompletableFuture<String>();
         builder.stream("in", Consumed.with(null, picky))
@@ -445,6 +404,27 @@ final class PrivateReplayTest {
         });
 
         assertThat(run()).isEqualTo(Map.of("ann", "new"));
+    }
+
+    @Test
+    void otherKeyArrivesAfterTheTaskHasSearchedItsTopic_compactedOutputKeepsItsValue() throws InterruptedException {
+        var updated = new CompletableFuture<String>();
+        harness.log().topics().alterConfig("out", Map.of("cleanup.policy", "compact"), Set.of());
+        builder.stream("rows", Consumed.with(null, picky))
+                .selectKey((_, _) -> "all")
+                .peek((_, value) -> updated.complete(value))
+                .to("out");
+        harness.write("rows", "ann", "bad");
+        run();
+        assertThat(fixAndReplay()).isOne();
+
+        afterSearch.add(() -> {
+            harness.write("rows", "bob", "new");
+            assertThat(updated).succeedsWithin(AppHarness.LONG);
+        });
+
+        assertThat(run()).isEqualTo(Map.of("all", "new"));
+        assertThat(statuses()).containsExactly(Status.UNORDERED);
     }
 
     @ParameterizedTest

@@ -124,7 +124,6 @@ final class ReplayAfterFixTest {
         "rows, out, lookup, ann=new bob=old",
         "rows, out, call, ann=new bob=old",
         "in, copy, mapper, ann=new bob=old",
-        "in, copy, filter, ann=new ann=old bob=old",
         "in, out, mapper, ann=new ann=old bob=old"
     })
     void keyHasALaterRecord_replayLeavesOnlyCompactedCopiesAlone(
@@ -187,18 +186,9 @@ final class ReplayAfterFixTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "repartition, ann=new bob=old",
-        "mapper, ann=new bob=old",
-        "branch, ann=new bob=old",
-        "lookup, ann=new bob=old",
-        "call, ann=new bob=old",
-        "two repartitions, ann=new bob=old",
-        "new key, all=new all=old all=old",
-        "fan-out, ann=new ann=old bob=old",
-        "merge, ann=new ann=old bob=old"
-    })
-    void recordOfACompactedInputHasFailedBehindARepartition_replayLeavesTheNewerOneInACopy(String step, String expected)
+    @ValueSource(
+            strings = {"repartition", "mapper", "branch", "lookup", "call", "two repartitions", "fan-out", "merge"})
+    void recordOfACompactedInputHasFailedBehindARepartition_replayLeavesTheNewerOneInACopy(String step)
             throws InterruptedException {
         KStream<String, String> rows = compactedInput();
         copyBehindARepartition(
@@ -215,7 +205,6 @@ final class ReplayAfterFixTest {
                                 (_, value, _) -> CompletableFuture.completedFuture(value),
                                 Async.with(Serdes.String(), Serdes.String()));
                     case "two repartitions" -> rows.repartition();
-                    case "new key" -> rows.selectKey((_, _) -> "all");
                     case "fan-out" -> rows.flatMapValues(value -> List.of(value));
                     case "merge" -> rows.merge(in);
                     default -> rows;
@@ -223,18 +212,14 @@ final class ReplayAfterFixTest {
         Topology topology = builder.build();
         run(topology);
 
-        List<String> warnings = new ArrayList<>();
-        isFixed = true;
-        DeadLetterQueue.of(harness.settings(RECIPE)).withWarnings(warnings::add).replay(any -> true);
+        fixAndReplay();
         run(topology);
         // Once the repartition topic has lost its records, only the user knows that bob has no newer one.
         DeadLetterQueue.of(harness.settings(RECIPE))
                 .accepting("unordered-rows")
                 .replay(deadLetter -> deadLetter.keyText().equals("bob"));
 
-        assertThat(run(topology)).containsExactly(expected.split(" "));
-        assertThat(warnings.stream().anyMatch(line -> line.contains("ends with the older one")))
-                .isEqualTo(!expected.equals("ann=new bob=old"));
+        assertThat(run(topology)).containsExactly("ann=new", "bob=old");
     }
 
     @ParameterizedTest
@@ -253,8 +238,10 @@ final class ReplayAfterFixTest {
         run(topology);
         if (isPurged) {
             assertThat(statuses()).containsExactly(Status.UNORDERED, Status.UNORDERED);
-            assertThat(Status.UNORDERED.reason()).contains("Write the newest record of its key to the input again");
-            harness.write("rows", "bob", "old");
+            assertThat(Status.UNORDERED.reason()).contains("--accept unordered-rows");
+            DeadLetterQueue.of(harness.settings(RECIPE))
+                    .accepting("unordered-rows")
+                    .replay(deadLetter -> deadLetter.keyText().equals("bob"));
         } else {
             assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
         }

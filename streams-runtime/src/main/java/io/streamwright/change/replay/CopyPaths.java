@@ -3,38 +3,48 @@ package io.streamwright.change.replay;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Multimaps;
-import io.streamwright.control.OperatorGraph;
-import io.streamwright.control.OperatorGraph.Kind;
-import io.streamwright.control.OperatorGraph.Node;
+import com.google.common.collect.Sets;
 import io.streamwright.log.LogTopics;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.CallSite;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import io.streamwright.topology.ValueStep;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * Finds where the records of an input leave their task for outputs without passing any state.
+ * Finds the copies of a replayed record. A copy is an output that the record reaches without passing a table, and in which only the last
+ * record of a key counts, because the output or an input of the record is compacted.
  *
- * <p><b>Rule: a replay does not undo a later record of its key in such an output, if only a key's last record counts.</b> That is so if the
- * input is compacted, or is a repartition topic that copies a compacted one with its keys. It is also so if the output is, and each record reaches it with its key. After a filter or a new key, the later record may
- * have replaced nothing there.
+ * <p><b>Rule: a replay writes to a copy unasked only if no newer record can have the same key there.</b> A newer record is a later one of its
+ * key in its own topic, or one of the {@link CompetingRecords}. The first kind proves that the record is superseded in two cases: the topic
+ * has the rows of one compacted input, or each of its records reaches a compacted output with its key. The record is then kept from the copy,
+ * unless a store or another output would miss it. Any other newer record leaves a doubt, and the replay is {@link ReplayState#UNORDERED}.
  *
  * <p>Thread-safe.
  */
-public final class CopyPaths {
+final class CopyPaths {
+    /** The methods whose operators forward each record that has a key, unchanged. */
+    private static final Set<String> PASSING = Set.of("repartition", "merge");
+
     /** The methods whose operators forward a record at most once, and with its key. */
     private static final Set<String> COPYING = Set.of(
             "repartition",
+            "merge",
             "peek",
             "filter",
             "filterNot",
@@ -42,86 +52,214 @@ public final class CopyPaths {
             "split",
             "branch",
             "defaultBranch",
+            "delay",
+            "distinct",
             "mapValuesAsync",
             "mapValuesBlocking",
             "mapValuesInBatches");
 
+    private static final Set<String> JOINS = Set.of("join", "leftJoin", "outerJoin");
+
     private final Blueprint topology;
     private final Flow flow;
-    private final Map<String, TopologyNode> nodes;
-    private final Map<String, List<Exit>> exits = new ConcurrentHashMap<>();
+    private final Map<String, TopologyNode> nodes = new HashMap<>();
+    private final Map<String, String> methods = new HashMap<>();
+    private final Map<Start, Set<String>> exits = new ConcurrentHashMap<>();
 
     /**
-     * A sink, or an operator that forwards later. Behind it a record cannot be told from others.
+     * Where a replay begins.
      *
-     * @param outputs the topics to which it writes each record with its key; empty if it may get other records, or write other topics
+     * @param source the node that reads the topic
+     * @param node the source, or the operator in whose store the record has waited
+     * @param call the call from which it continues, if it does
      */
-    record Exit(String node, List<String> outputs) {
-        boolean keepsLastRecords(String input, Set<String> compacted) {
-            return compacted.contains(input) || (!outputs.isEmpty() && compacted.containsAll(outputs));
+    record Start(String topic, String source, String node, Optional<String> call) {}
+
+    /**
+     * The exits through which a record leaves its task for its copies. An exit is a sink, or an operator that forwards later. Behind it a
+     * record cannot be told from others.
+     *
+     * @param gates those that must not get the record if its key has a later one
+     * @param doubtful those for which such a record proves nothing, or which lead to other uses too
+     * @param competitors the other records that may have its key in a copy
+     */
+    record Copies(Set<String> gates, Set<String> doubtful, Set<Competitor> competitors) {
+        static final Copies NONE = new Copies(Set.of(), Set.of(), Set.of());
+
+        boolean isEmpty() {
+            return gates.isEmpty() && doubtful.isEmpty();
         }
     }
+
+    /** The records of a topic that compete with a replayed one: all, or those with its key. */
+    record Competitor(String topic, boolean isOfAnyKey) {}
 
     CopyPaths(Blueprint topology) {
         this.topology = topology;
         this.flow = new Flow(topology);
-        this.nodes = Maps.uniqueIndex(
-                topology.subTopologies().stream()
-                        .flatMap(part -> part.nodes().stream())
-                        .toList(),
-                TopologyNode::name);
-    }
-
-    /** Returns the input whose records a repartition topic has with their keys; the topic itself if there is none. */
-    public static String originOf(String topic, OperatorGraph graph, String applicationId) {
-        Set<String> writers = Set.copyOf(
-                Multimaps.filterKeys(graph.writers(), ref -> ref.internal() && topic.equals(ref.resolve(applicationId)))
-                        .values());
-        Set<String> way = graph.flow().to(writers);
-        List<Node> nodes =
-                graph.nodes().stream().filter(node -> way.contains(node.name())).toList();
-        List<TopicRef> inputs = nodes.stream()
-                .flatMap(node -> node.topics().stream())
-                .filter(ref -> !ref.internal())
-                .toList();
-        boolean isCopy = nodes.stream()
-                .allMatch(node ->
-                        node.kind() != Kind.PROCESSOR || COPYING.contains(node.method()) || isLookup(node, graph));
-        return isCopy && writers.size() == 1 && inputs.size() == 1
-                ? inputs.getFirst().name()
-                : topic;
-    }
-
-    /** A join of two streams has stores of its own. */
-    private static boolean isLookup(Node node, OperatorGraph graph) {
-        return Set.of("join", "leftJoin").contains(node.method())
-                && node.stores().stream()
-                        .allMatch(store -> graph.tableOperators().ofStore(store).isPresent());
+        topology.subTopologies().forEach(part -> {
+            part.nodes().forEach(node -> nodes.put(node.name(), node));
+            methods.putAll(Maps.transformValues(part.callSites(), CallSite::method));
+        });
     }
 
     /** Returns whether a topic is known to be compacted. Blocks. */
-    public static boolean isCompacted(LogTopics topics, String topic) {
+    static boolean isCompacted(LogTopics topics, String topic) {
         return topics.describe(topic)
                 .map(spec -> spec.config().getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, ""))
                 .filter(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT))
                 .isPresent();
     }
 
-    /** Returns the exits of a source. */
-    List<Exit> from(String source) {
-        return exits.computeIfAbsent(source, this::findExits);
+    /** Returns false if a record has no copies, whatever the settings of the topics are. */
+    boolean mayHaveCopies(Start start) {
+        return exitsOf(start).stream()
+                .anyMatch(
+                        exit -> keepsNothingBehind(exit) || !outputsBehind(exit).isEmpty());
     }
 
-    private List<Exit> findExits(String source) {
-        Set<String> direct = flow.from(source, this::forwardsEachRecord);
-        return flow.from(source, name -> keepsNothing(name) && !isExit(name)).stream()
-                .filter(name -> isExit(name) && flow.from(name).stream().allMatch(this::keepsNothing))
-                .map(name -> new Exit(
-                        name,
-                        direct.contains(name) && node(name) instanceof SinkNode
-                                ? topology.outputsOf(Set.of(name))
-                                : List.of()))
+    /** Looks up the settings of a record's topics. Blocks. */
+    Copies copiesOf(Start start, LogTopics topics) {
+        List<String> inputs = inputsOf(start, topics);
+        boolean hasRows = inputs.stream().anyMatch(input -> isCompacted(topics, input));
+        boolean hasOnlyRows = hasRows && inputs.size() == 1 && copiesOneInput(start.source());
+        Set<String> toStart = way(start.source(), Set.of(start.node()));
+        boolean hasInputKey = !toStart.isEmpty() && toStart.stream().allMatch(this::keepsKeys);
+
+        Set<String> gates = new HashSet<>();
+        Set<String> doubtful = new HashSet<>();
+        Set<Competitor> competitors = new HashSet<>();
+        for (String exit : exitsOf(start)) {
+            List<SinkNode> outputs = outputsBehind(exit);
+            List<SinkNode> copies = outputs.stream()
+                    .filter(sink -> hasRows || writesCompacted(sink, topics))
+                    .toList();
+            Set<String> way = Sets.union(way(start.source(), Set.of(exit)), flow.from(exit));
+            // Without an output, an exit leads to the user's own effects, which may keep a copy too.
+            boolean isReplaced = outputs.isEmpty()
+                    ? hasOnlyRows && start.node().equals(start.source())
+                    : hasOnlyRows
+                            || (outputs.stream().allMatch(sink -> writesCompacted(sink, topics))
+                                    && way.stream().allMatch(this::forwardsEachRecord));
+            if (isReplaced && hasInputKey && keepsNothingBehind(exit) && isReachedWithoutState(exit, start)) {
+                gates.add(exit);
+            } else if (!copies.isEmpty()) {
+                doubtful.add(exit);
+            }
+            copies.forEach(sink -> competitors.addAll(competitorsIn(sink, start, topics)));
+        }
+        return new Copies(gates, doubtful, competitors);
+    }
+
+    private Set<String> exitsOf(Start start) {
+        return exits.computeIfAbsent(
+                start,
+                _ -> start.call()
+                        .map(Set::of)
+                        .orElseGet(() -> flow.from(start.node(), name -> !isTable(name) && !isExit(name)).stream()
+                                .filter(name -> isExit(name) && !isTable(name) && !name.equals(start.node()))
+                                .collect(Collectors.toSet())));
+    }
+
+    /** Returns the sinks that an exit reaches as a stream, and that write a topic of the user or for a database. */
+    private List<SinkNode> outputsBehind(String exit) {
+        Set<String> reached = flow.from(exit, name -> !isTable(name));
+        return topology.sinks().stream()
+                .filter(sink -> reached.contains(sink.name()))
+                .filter(sink -> sink.topic().stream()
+                        .allMatch(topic -> !topic.internal() || topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX)))
                 .toList();
+    }
+
+    private boolean writesCompacted(SinkNode sink, LogTopics topics) {
+        return topology.outputsOf(Set.of(sink.name())).stream().anyMatch(topic -> isCompacted(topics, topic));
+    }
+
+    /** Returns the user's topics from which a record may stem. A store need not know that of a record which has waited in it. */
+    private List<String> inputsOf(Start start, LogTopics topics) {
+        return node(start.node()) instanceof SourceNode reader && reader.reads(TopicRef.external(start.topic()))
+                ? List.of(start.topic())
+                : sourcesBefore(Set.of(start.node()))
+                        .flatMap(source -> inputsOf(source, topics))
+                        .toList();
+    }
+
+    private static Stream<String> inputsOf(SourceNode source, LogTopics topics) {
+        return source.pattern().isPresent()
+                ? topics.names().stream().filter(source::matches)
+                : source.topics().stream().filter(topic -> !topic.internal()).map(TopicRef::name);
+    }
+
+    /** Returns whether each record before a source reaches it at most once, and with its key. */
+    private boolean copiesOneInput(String source) {
+        Set<String> before = flow.to(Set.of(source));
+        return before.stream()
+                .map(this::node)
+                .allMatch(node -> node.parents().size() <= 1
+                        && (!(node instanceof SourceNode reader) || writersOf(reader) <= 1)
+                        && (!(node instanceof ProcessorNode)
+                                || COPYING.contains(methodOf(node.name()))
+                                || (JOINS.contains(methodOf(node.name())) && keepsNothing(node.name()))));
+    }
+
+    private long writersOf(SourceNode source) {
+        return topology.sinks().stream()
+                .filter(sink -> sink.topic()
+                        .filter(TopicRef::internal)
+                        .filter(source::reads)
+                        .isPresent())
+                .count();
+    }
+
+    /** A table may lead to the exit too. Its updates are current, and pass a gate. */
+    private boolean isReachedWithoutState(String exit, Start start) {
+        Set<String> asStream = flow.from(start.source(), name -> !isTable(name));
+        return asStream.contains(exit)
+                && Sets.intersection(asStream, flow.to(Set.of(exit))).stream()
+                        .allMatch(name -> isTable(name) || keepsNothing(name));
+    }
+
+    /** Returns the records that may get a record's key in the topic of a sink, other than those of its key in its own topic. */
+    private Set<Competitor> competitorsIn(SinkNode copy, Start start, LogTopics topics) {
+        Set<String> writers = topology.sinks().stream()
+                .filter(sink -> sink.equals(copy)
+                        || (sink.topic().isPresent() && sink.topic().equals(copy.topic())))
+                .map(SinkNode::name)
+                .collect(Collectors.toSet());
+        var own = (SourceNode) node(start.source());
+        boolean keepsKey = way(own.name(), writers).stream().allMatch(this::keepsKeys);
+        Set<Competitor> competitors = new HashSet<>();
+        if (!keepsKey) {
+            competitors.add(new Competitor(start.topic(), /* isOfAnyKey= */ true));
+        }
+        // The records that pass its source are in the topics of that source.
+        sourcesBefore(writers)
+                .filter(source -> source.equals(own)
+                        || !Sets.intersection(flow.from(source.name(), name -> !name.equals(own.name())), writers)
+                                .isEmpty())
+                .forEach(source -> {
+                    boolean sharesKeys = keepsKey
+                            && keyTypeOf(source).equals(keyTypeOf(own))
+                            && way(source.name(), writers).stream().allMatch(this::keepsKeys);
+                    inputsOf(source, topics)
+                            .filter(topic -> !topic.equals(start.topic()))
+                            .forEach(topic -> competitors.add(new Competitor(topic, !sharesKeys)));
+                });
+        return competitors;
+    }
+
+    private static Optional<Class<?>> keyTypeOf(SourceNode source) {
+        return Optional.ofNullable(source.keyDeserializer()).map(Object::getClass);
+    }
+
+    private Stream<SourceNode> sourcesBefore(Set<String> ends) {
+        Set<String> before = flow.to(ends);
+        return topology.sources().stream().filter(source -> before.contains(source.name()));
+    }
+
+    /** Returns the nodes between one and some others, including the ends. */
+    private Set<String> way(String first, Set<String> ends) {
+        return Sets.intersection(flow.from(first), flow.to(ends));
     }
 
     /** Returns the user's processors before the exits of a source, which may hold a record until the commit. */
@@ -142,9 +280,13 @@ public final class CopyPaths {
                 && processor.work().delay().isPresent();
     }
 
+    private boolean keepsNothingBehind(String exit) {
+        return flow.from(exit).stream().allMatch(this::keepsNothing);
+    }
+
     /** A join with a table has only that table's stores. */
     private boolean keepsNothing(String name) {
-        return topology.tables().ofNode(name) == null
+        return !isTable(name)
                 && (!(node(name) instanceof ProcessorNode processor)
                         || forwardsLater(name)
                         || processor.stores().isEmpty()
@@ -154,12 +296,30 @@ public final class CopyPaths {
                                                 topology.tables().ofStore(store).isPresent())));
     }
 
+    private boolean keepsKeys(String name) {
+        return !(node(name) instanceof ProcessorNode processor)
+                || processor.work() instanceof ProcessorNode.FixedKey
+                || (!isTable(name)
+                        && (COPYING.contains(methodOf(name))
+                                || JOINS.contains(methodOf(name))
+                                || methodOf(name).startsWith("flatMapValues")));
+    }
+
     private boolean forwardsEachRecord(String name) {
-        return node(name) instanceof ProcessorNode processor
-                && processor.work() instanceof ProcessorNode.FixedKey work
-                && work.isBuiltIn()
-                && work.unwrapped().get() instanceof ValueStep<?, ?, ?> step
-                && step.forwardsEachRecord();
+        return !(node(name) instanceof ProcessorNode processor)
+                || PASSING.contains(methodOf(name))
+                || (processor.work() instanceof ProcessorNode.FixedKey work
+                        && work.isBuiltIn()
+                        && work.unwrapped().get() instanceof ValueStep<?, ?, ?> step
+                        && step.forwardsEachRecord());
+    }
+
+    private boolean isTable(String name) {
+        return topology.tables().ofNode(name) != null;
+    }
+
+    private String methodOf(String name) {
+        return methods.getOrDefault(name, "");
     }
 
     private TopologyNode node(String name) {

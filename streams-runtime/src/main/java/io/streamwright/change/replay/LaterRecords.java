@@ -96,9 +96,11 @@ public final class LaterRecords {
             if (isLater(record, partition, replay)) {
                 objections.put(replay.id(), ReplayState.SUPERSEDED);
             } else if (record.offset() == replay.record().offset()) {
+                // A record that has waited in a store has the value that it had there.
                 hasSameValue.put(
                         replay.id(),
-                        Arrays.equals(record.value(), replay.record().value()));
+                        !replay.holder().isEmpty()
+                                || Arrays.equals(record.value(), replay.record().value()));
             }
         });
 

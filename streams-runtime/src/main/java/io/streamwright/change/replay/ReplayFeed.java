@@ -9,7 +9,6 @@ import io.streamwright.bytes.HeapShare;
 import io.streamwright.change.fill.Fills;
 import io.streamwright.control.Builds;
 import io.streamwright.control.EditMarks;
-import io.streamwright.control.OperatorGraph;
 import io.streamwright.control.RepartitionStage;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.log.client.EngineLog;
@@ -58,7 +57,6 @@ public final class ReplayFeed {
     private final Supplier<List<Grouping>> groupings;
     private final Supplier<List<GroupedTable>> groupedTables;
     private final Supplier<CopyPaths> copies;
-    private final Supplier<OperatorGraph> graph;
     private final Supplier<CallPaths> calls;
     private final Supplier<EditMarks> edits;
     private final Supplier<Map<String, RepartitionStage>> stages;
@@ -94,7 +92,6 @@ public final class ReplayFeed {
         this.groupings = Suppliers.memoize(() -> Grouping.allOf(topology));
         this.groupedTables = Suppliers.memoize(() -> GroupedTable.allOf(topology));
         this.copies = Suppliers.memoize(() -> new CopyPaths(topology));
-        this.graph = Suppliers.memoize(() -> OperatorGraph.of(topology, config));
         this.calls = Suppliers.memoize(() -> new CallPaths(topology));
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
@@ -115,11 +112,6 @@ public final class ReplayFeed {
 
     CopyPaths copies() {
         return copies.get();
-    }
-
-    /** Returns the {@linkplain CopyPaths#originOf origin} of a topic's records. */
-    String originOf(String input) {
-        return CopyPaths.originOf(input, graph.get(), topic.applicationId());
     }
 
     CallPaths calls() {

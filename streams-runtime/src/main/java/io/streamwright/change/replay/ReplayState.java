@@ -11,6 +11,6 @@ public enum ReplayState {
     LATE,
     /** It was kept from the tables and the outputs that keep last records, because its key has a later record. */
     SUPERSEDED,
-    /** It was left out, because a table may have a newer row. It can be queued again. */
+    /** It was left out, because a table or a copy may have a newer record of its key. It can be queued again. */
     UNORDERED
 }

@@ -9,7 +9,8 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.change.fill.SentRows;
-import io.streamwright.change.replay.CopyPaths.Exit;
+import io.streamwright.change.replay.CopyPaths.Copies;
+import io.streamwright.change.replay.CopyPaths.Start;
 import io.streamwright.control.EditMarks;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.errors.StreamsException;
@@ -66,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * <p>A batch is loaded when all of the task's earlier entries are decided, so none of its records has been taken.
  *
  * <p><b>Invariant: a record reaches a table or {@linkplain CopyPaths its copy} only if the task has processed no later one of its key, and no edit has replaced its row since.</b> The task watches
- * its input for the batch's keys from before {@link LaterRecords} searches the topic, so no record escapes both.
+ * its input for the batch's keys from before {@link LaterRecords} and {@link CompetingRecords} search the topics, so no record escapes both.
  *
  * <p>Confined to the task's thread.
  */
@@ -91,6 +92,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     /** For the key of each row in the batch, whether an input record has had it. */
     private final Map<RowKey, Boolean> isOvertaken = new HashMap<>();
 
+    /** The input since the batch was loaded; null if none of its records can have a copy. */
+    private @Nullable CompetingRecords recentInput;
+
     /** The outcomes of the batch's first records, of which {@link #sealed} are committing or {@link #committed}. */
     private final List<ReplayState> outcomes = new ArrayList<>();
 
@@ -106,9 +110,14 @@ public final class TaskReplays implements WorkSource, TransactionalState {
 
     private record RowKey(TopicPartition input, @Nullable Bytes key) {}
 
-    /** What the log says about a batch: the records that may be outdated, and the compacted ones among their inputs and outputs. */
-    private record Findings(Map<HashCode, ReplayState> objections, Set<String> compacted) {
-        static final Findings NONE = new Findings(Map.of(), Set.of());
+    /**
+     * What the log says about a batch.
+     *
+     * @param objections the records whose keys may have later ones in their own topics
+     * @param contested those that have newer {@link CompetingRecords}
+     */
+    private record Findings(Map<HashCode, ReplayState> objections, Set<HashCode> contested, Map<Start, Copies> copies) {
+        static final Findings NONE = new Findings(Map.of(), Set.of(), Map.of());
     }
 
     private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips, LackedUpdates lacked, LateReplays late) {
@@ -154,6 +163,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private void noteInput(TopicPartition input, LogRecord record) {
         if (!isOvertaken.isEmpty() && !context.isReplaying()) {
             isOvertaken.replace(keyOf(input, record), true);
+        }
+        if (recentInput != null && !context.isReplaying()) {
+            recentInput.add(input, record);
         }
     }
 
@@ -207,46 +219,48 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         loading = null;
         awaitedOffset = loaded.awaitedOffset();
         batch = loaded.replays();
-        List<Replay> keyed =
-                batch.stream().filter(replay -> replay.record().key() != null).toList();
-        List<Replay> rows = keyed.stream().filter(this::isRow).toList();
-        Map<Replay, List<Exit>> copies = Maps.filterValues(Maps.toMap(keyed, this::exitsOf), exits -> !exits.isEmpty());
-        Iterables.concat(rows, copies.keySet())
-                .forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
-        findings = rows.isEmpty() && copies.isEmpty()
+        List<Replay> rows = batch.stream()
+                .filter(replay -> replay.record().key() != null && isRow(replay))
+                .toList();
+        Map<Start, List<Replay>> copied = batch.stream()
+                .filter(replay -> !replay.isUpdate())
+                .collect(Collectors.groupingBy(this::wayOf, LinkedHashMap::new, Collectors.toList()));
+        copied.keySet().removeIf(start -> !feed.copies().mayHaveCopies(start));
+        for (Replay replay : Iterables.concat(rows, Iterables.concat(copied.values()))) {
+            if (replay.record().key() != null) {
+                isOvertaken.put(keyOf(replay.input(), replay.record()), false);
+            }
+        }
+        recentInput = copied.isEmpty() ? null : new CompetingRecords(batch);
+        findings = rows.isEmpty() && copied.isEmpty()
                 ? CompletableFuture.completedFuture(Findings.NONE)
-                : feed.lookUp(log -> search(rows, copies, log));
+                : feed.lookUp(log -> search(rows, copied, log));
     }
 
     /** Runs in the background. */
-    private Findings search(List<Replay> rows, Map<Replay, List<Exit>> copies, EngineLog log) {
-        Set<String> topics = new HashSet<>();
-        copies.forEach((replay, exits) -> {
-            topics.add(replay.source().topic());
-            exits.forEach(exit -> topics.addAll(exit.outputs()));
-        });
-        topics.removeIf(topic -> !CopyPaths.isCompacted(log.topics(), feed.originOf(topic)));
+    private Findings search(List<Replay> rows, Map<Start, List<Replay>> copied, EngineLog log) {
+        Map<Start, Copies> copies = new HashMap<>();
         Set<Replay> searched = new LinkedHashSet<>(rows);
-        copies.forEach((replay, exits) -> {
-            if (!gatesOf(replay, exits, topics).isEmpty()) {
-                searched.add(replay);
+        Set<HashCode> contested = new HashSet<>();
+        copied.forEach((start, replays) -> {
+            Copies found = feed.copies().copiesOf(start, log.topics());
+            copies.put(start, found);
+            if (!found.isEmpty()) {
+                searched.addAll(replays);
+            }
+            if (!replays.stream().allMatch(Replay::acceptsUnordered)) {
+                contested.addAll(CompetingRecords.search(replays, found.competitors(), log));
             }
         });
-        return new Findings(LaterRecords.objectionsTo(searched, log, feed.topic.applicationId()), topics);
+        return new Findings(LaterRecords.objectionsTo(searched, log, feed.topic.applicationId()), contested, copies);
     }
 
-    private List<Exit> exitsOf(Replay replay) {
-        return replay.holder().isEmpty() && replay.record().key() != null
-                ? feed.copies().from(startOf(replay))
-                : List.of();
-    }
-
-    /** Returns the exits that must not get a record if its key has a later one. */
-    private static Set<String> gatesOf(Replay replay, List<Exit> exits, Set<String> compacted) {
-        return exits.stream()
-                .filter(exit -> exit.keepsLastRecords(replay.source().topic(), compacted))
-                .map(Exit::node)
-                .collect(Collectors.toSet());
+    private Start wayOf(Replay replay) {
+        return new Start(
+                replay.source().topic(),
+                requireNonNull(sources.get(replay.input())),
+                startOf(replay),
+                calledOf(replay).map(CalledRecord::node));
     }
 
     private boolean isRow(Replay replay) {
@@ -264,10 +278,11 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     @Override
     public Unit runNext() {
         Replay replay = batch.get(outcomes.size());
-        Set<String> copies = gatesOf(replay, exitsOf(replay), findings.join().compacted);
+        Copies copies =
+                replay.isUpdate() ? Copies.NONE : findings.join().copies.getOrDefault(wayOf(replay), Copies.NONE);
         ReplayState decision = decide(replay, copies);
         var done = new AtomicReference<Unit>();
-        boolean isLate = late.isLate(replay.id(), () -> done.set(run(replay, decision, copies)));
+        boolean isLate = late.isLate(replay.id(), () -> done.set(run(replay, decision, copies.gates())));
         Unit unit = requireNonNull(done.get());
         ReplayState outcome = isLate && decision == ReplayState.APPLIED ? ReplayState.LATE : decision;
         if (unit != Unit.LEFT_OUT) {
@@ -282,14 +297,31 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         return unit;
     }
 
-    private ReplayState decide(Replay replay, Set<String> copies) {
+    private ReplayState decide(Replay replay, Copies copies) {
         if (lacksItsCalls(replay)) {
             return ReplayState.WITHDRAWN;
+        }
+        if (!copies.isEmpty() && !replay.acceptsUnordered() && mayUndoNewer(replay, copies)) {
+            return ReplayState.UNORDERED;
         }
         if (isRow(replay)) {
             return outcomeOfRow(replay, pathOf(replay));
         }
-        return copies.isEmpty() ? ReplayState.APPLIED : outcomeAmongRecords(replay, pathOf(replay));
+        return copies.gates().isEmpty() || replay.record().key() == null
+                ? ReplayState.APPLIED
+                : outcomeAmongRecords(replay, pathOf(replay));
+    }
+
+    /** Returns whether a record would reach a copy that may have a newer one of its key. */
+    private boolean mayUndoNewer(Replay replay, Copies copies) {
+        RowPaths.Path path = pathOf(replay);
+        ReplayState byKey = outcomeAmongRecords(replay, path);
+        if (byKey == ReplayState.SUPERSEDED) {
+            return !path.gates().containsAll(copies.doubtful());
+        }
+        return byKey == ReplayState.UNORDERED
+                || findings.join().contested.contains(replay.id())
+                || requireNonNull(recentInput).hasNewer(replay, copies.competitors());
     }
 
     private Unit run(Replay replay, ReplayState decision, Set<String> copies) {
@@ -588,6 +620,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         batch = List.of();
         outcomes.clear();
         isOvertaken.clear();
+        recentInput = null;
         sealed = 0;
         committed = 0;
         loading = null;
