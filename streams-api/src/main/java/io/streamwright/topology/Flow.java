@@ -18,10 +18,18 @@ public final class Flow {
     private final SetMultimap<String, String> parents = LinkedHashMultimap.create();
 
     public Flow(Blueprint topology) {
+        this(topology, TopicRef::internal);
+    }
+
+    /** Returns the flow that also passes the user's topics which the application writes and reads again. */
+    public static Flow throughAllTopics(Blueprint topology) {
+        return new Flow(topology, _ -> true);
+    }
+
+    private Flow(Blueprint topology, Predicate<TopicRef> isPassed) {
         SetMultimap<TopicRef, String> writers = LinkedHashMultimap.create();
         topology.sinks()
-                .forEach(sink ->
-                        sink.topic().filter(TopicRef::internal).ifPresent(topic -> writers.put(topic, sink.name())));
+                .forEach(sink -> sink.topic().filter(isPassed).ifPresent(topic -> writers.put(topic, sink.name())));
         for (SubTopology part : topology.subTopologies()) {
             part.nodes().forEach(node -> parents.putAll(node.name(), node.parents()));
             part.sources()

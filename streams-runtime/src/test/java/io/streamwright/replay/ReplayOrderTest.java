@@ -23,7 +23,10 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.runtime.AppHarness;
 import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.sink.MirrorSink;
+import io.streamwright.sink.SinkWriter;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.InMemorySink;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +102,9 @@ final class ReplayOrderTest {
         "in, call fail, copy",
         "in, fail filter repartition, copy",
         "rows, fail repartition count, out",
-        "rows, fail store, out"
+        "rows, fail store, out",
+        "in, fail topic, copy",
+        "rows, topic fail, out"
     })
     void laterRecordMayHaveReplacedIt_isUnorderedAndOtherKeysAreReplayed(String input, String steps, String to)
             throws InterruptedException {
@@ -151,7 +156,8 @@ final class ReplayOrderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fail selectKey", "selectKey repartition fail", "fail process merge"})
+    @ValueSource(
+            strings = {"fail selectKey", "selectKey repartition fail", "fail process merge", "fail topic selectKey"})
     void topicsHoldEvents_recordIsReplayedAfterNewerOnes(String steps) throws InterruptedException {
         build("in", steps, "out");
         harness.write("in", "ann", "old", "ann", "new");
@@ -176,6 +182,33 @@ final class ReplayOrderTest {
 
         assertThat(replay()).contains("ann=new");
         assertThat(statuses()).containsExactly(ofAnn, ofBob);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eventsGoToADatabase_onlyAMirrorKeepsTheNewerRecord(boolean isMirror) throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        class Mirror implements MirrorSink<String, String> {
+            @Override
+            public SinkWriter<String, String> open(TopicPartition partition) {
+                return database.open(partition);
+            }
+
+            @Override
+            public long revision() {
+                return 0;
+            }
+        }
+        after("fail", builder.stream("in")).writeTo("database", isMirror ? new Mirror() : database);
+        finish("out");
+        harness.write("in", "ann", "old", "bob", "old", "ann", "new");
+        run();
+
+        replay();
+
+        assertThat(database.records())
+                .map(row -> row.key() + "=" + row.value())
+                .isEqualTo(isMirror ? List.of("ann=new", "bob=old") : List.of("ann=new", "ann=old", "bob=old"));
     }
 
     @Test
@@ -277,6 +310,10 @@ final class ReplayOrderTest {
                 case "fail" -> stream.peek((_, value) -> checkState(isFixed || !value.startsWith("old")));
                 case "filter" -> stream.filter((_, value) -> !value.equals("dropped"));
                 case "repartition" -> stream.repartition();
+                case "topic" -> {
+                    stream.to("other");
+                    yield builder.stream("other");
+                }
                 case "merge" -> stream.merge(builder.stream("other"));
                 case "selectKey" -> stream.selectKey((_, _) -> "all");
                 case "flatMap" -> stream.flatMap((_, value) -> List.of(KeyValue.pair("all", value)));

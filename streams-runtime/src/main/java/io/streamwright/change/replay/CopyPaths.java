@@ -4,13 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.dsl.operator.SinkValues;
 import io.streamwright.log.LogTopics;
+import io.streamwright.sink.MirrorSink;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
@@ -28,7 +31,7 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Finds the copies of a replayed record. A copy is an output that the record reaches without passing a table, and in which only the last
- * record of a key counts, because the output or an input of the record is compacted.
+ * record of a key counts, because an input of the record is compacted, or the output is compacted or a database's mirror.
  *
  * <p><b>Rule: a replay writes to a copy unasked only if no newer record can have the same key there.</b> A newer record is a later one of its
  * key in its own topic, or one of the {@link CompetingRecords}. The first kind proves that the record is superseded in two cases: the topic
@@ -96,7 +99,7 @@ final class CopyPaths {
 
     CopyPaths(Blueprint topology) {
         this.topology = topology;
-        this.flow = new Flow(topology);
+        this.flow = Flow.throughAllTopics(topology);
         topology.subTopologies().forEach(part -> {
             part.nodes().forEach(node -> nodes.put(node.name(), node));
             methods.putAll(Maps.transformValues(part.callSites(), CallSite::method));
@@ -132,14 +135,14 @@ final class CopyPaths {
         for (String exit : exitsOf(start)) {
             List<SinkNode> outputs = outputsBehind(exit);
             List<SinkNode> copies = outputs.stream()
-                    .filter(sink -> hasRows || writesCompacted(sink, topics))
+                    .filter(sink -> hasRows || keepsLastRecords(sink, topics))
                     .toList();
             Set<String> way = Sets.union(way(start.source(), Set.of(exit)), flow.from(exit));
             // Without an output, an exit leads to the user's own effects, which may keep a copy too.
             boolean isReplaced = outputs.isEmpty()
                     ? hasOnlyRows && start.node().equals(start.source())
                     : hasOnlyRows
-                            || (outputs.stream().allMatch(sink -> writesCompacted(sink, topics))
+                            || (outputs.stream().allMatch(sink -> keepsLastRecords(sink, topics))
                                     && way.stream().allMatch(this::forwardsEachRecord));
             if (isReplaced && hasInputKey && keepsNothingBehind(exit) && isReachedWithoutState(exit, start)) {
                 gates.add(exit);
@@ -171,17 +174,27 @@ final class CopyPaths {
                 .toList();
     }
 
-    private boolean writesCompacted(SinkNode sink, LogTopics topics) {
-        return topology.outputsOf(Set.of(sink.name())).stream().anyMatch(topic -> isCompacted(topics, topic));
+    private boolean keepsLastRecords(SinkNode sink, LogTopics topics) {
+        return topology.outputsOf(Set.of(sink.name())).stream().anyMatch(topic -> isCompacted(topics, topic))
+                || topology.sources().stream().anyMatch(reader -> readsForMirror(reader, sink));
+    }
+
+    private boolean readsForMirror(SourceNode reader, SinkNode writer) {
+        return writer.topic().filter(reader::reads).isPresent()
+                && reader.valueDeserializer() instanceof SinkValues(var sinks)
+                && sinks.stream()
+                        .filter(sink ->
+                                sinks.size() == 1 || writer.name().equals(SinkTopic.sharedWriterOf(sink.name())))
+                        .anyMatch(sink -> sink.sink() instanceof MirrorSink);
     }
 
     /** Returns the user's topics from which a record may stem. A store need not know that of a record which has waited in it. */
     private List<String> inputsOf(Start start, LogTopics topics) {
-        return node(start.node()) instanceof SourceNode reader && reader.reads(TopicRef.external(start.topic()))
-                ? List.of(start.topic())
-                : sourcesBefore(Set.of(start.node()))
-                        .flatMap(source -> inputsOf(source, topics))
-                        .toList();
+        return sourcesBefore(Set.of(start.node()))
+                .flatMap(source -> source.name().equals(start.node()) && source.reads(TopicRef.external(start.topic()))
+                        ? Stream.of(start.topic())
+                        : inputsOf(source, topics))
+                .toList();
     }
 
     private static Stream<String> inputsOf(SourceNode source, LogTopics topics) {
