@@ -140,9 +140,9 @@ public class StreamsConfig extends AbstractConfig {
     public static final String DSL_AGGREGATES_AS_OBJECTS_CONFIG = "dsl.aggregates.as.objects";
 
     /**
-     * Whether the functions between a table's store and its aggregations always give a row the same result, also in later deployments. An
-     * aggregation then computes the value to subtract again, as in Kafka Streams, and the store of what each row has added is left out. Default
-     * false.
+     * Whether the functions on tables always give a row the same result, also in later deployments. The value that an aggregation
+     * subtracts, a row's former foreign key and a filter's former decision are then computed again, as in Kafka Streams, and the store that
+     * would keep them is left out. Default false.
      */
     public static final String DSL_PURE_FUNCTIONS_CONFIG = "dsl.pure.functions";
 

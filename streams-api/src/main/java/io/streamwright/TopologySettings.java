@@ -39,7 +39,7 @@ final class TopologySettings {
                     StreamsConfig.DSL_PURE_FUNCTIONS_CONFIG,
                     false,
                     MEDIUM,
-                    "Whether the functions before a table's aggregation never change their results, so that it need not store what it has added."),
+                    "Whether the functions on tables never change their results, so that aggregations, joins and transformers need not store what they have received."),
             Setting.flag(
                     StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG,
                     false,

@@ -77,7 +77,9 @@ final class ForeignKeyLowering {
                 serdes,
                 new SentSubscriptions(left),
                 roles.firstStoresFrom(node),
-                roles.hasComputedSide(node));
+                roles.hasComputedSide(node),
+                node.names().registration().subscribe(),
+                node.names().responder().all());
     }
 
     /**

@@ -26,13 +26,13 @@ import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.RememberingNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TableRows;
 import io.streamwright.topology.Tables;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,6 @@ final class TableDescriptions {
     private final TableLookups lookups;
 
     // By the ids of the tables that were described so far, which include the parents of the next.
-    private final Set<Integer> readWithState = new HashSet<>();
     private final Map<String, Integer> tablesByStore = new HashMap<>();
     private final Map<Integer, List<String>> keyStoresByTable = new HashMap<>();
 
@@ -72,9 +71,15 @@ final class TableDescriptions {
 
     Tables describe() {
         List<TableOperator> all = new ArrayList<>();
+        List<RememberingNode> remembering = new ArrayList<>();
         for (PlanNode node : plan.inTurn()) {
             if (node instanceof TableNode table) {
                 noteLookups(table);
+                rowsOf(table)
+                        .ifPresent(rows -> roles.inputs().readersOf(table).stream()
+                                .map(reader -> new RememberingNode(
+                                        reader.node(), reader.role(), table.name(), rows, reader.stores()))
+                                .forEach(remembering::add));
             }
             if (node instanceof ForeignKeyJoin join) {
                 TableOperator subscriptions = subscriptionsOf(join);
@@ -93,7 +98,7 @@ final class TableDescriptions {
                         empty()));
             }
         }
-        return new Tables(all);
+        return new Tables(all, remembering);
     }
 
     private void noteLookups(TableNode table) {
@@ -103,9 +108,6 @@ final class TableDescriptions {
             tablesByStore.put(suppression.rule().store(), table.id());
         }
         keyStoresByTable.put(table.id(), store.isPresent() ? List.of(store.get().storeName()) : keyStoresBefore(table));
-        if (store.isEmpty() && computesWithState(table)) {
-            readWithState.add(table.id());
-        }
     }
 
     private TableOperator describe(TableNode table) {
@@ -115,7 +117,11 @@ final class TableDescriptions {
                     table,
                     table instanceof TableJoin ? Kind.JOIN : Kind.TRANSFORMATION,
                     parents,
-                    rows(table, keyStoresBefore(table), computesWithState(table), () -> lookups.computed(table)),
+                    rows(
+                            table,
+                            keyStoresBefore(table),
+                            roles.inputs().computesWithState(table),
+                            () -> lookups.computed(table)),
                     empty());
         }
         if (table instanceof Suppression suppression) {
@@ -184,7 +190,11 @@ final class TableDescriptions {
     }
 
     private Optional<TableRows> rowsOf(PlanNode table) {
-        return rows(table, keyStoresOf(table.id()), readWithState.contains(table.id()), () -> lookups.of(table.id()));
+        return rows(
+                table,
+                keyStoresOf(table.id()),
+                roles.inputs().isReadWithState(table.id()),
+                () -> lookups.of(table.id()));
     }
 
     private Optional<TableRows> rows(
@@ -197,12 +207,6 @@ final class TableDescriptions {
                         lookup,
                         store -> lookups.of(Objects.requireNonNull(tablesByStore.get(store))),
                         () -> WindowLineage.of(plan, table.id())));
-    }
-
-    private boolean computesWithState(TableNode table) {
-        return (table instanceof TableTransform transform
-                        && !transform.rows().stores().isEmpty())
-                || table.parents().stream().anyMatch(readWithState::contains);
     }
 
     private List<String> keyStoresOf(int id) {

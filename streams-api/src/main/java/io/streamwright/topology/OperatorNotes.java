@@ -162,6 +162,12 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
      */
     StateStore taskStore(String name);
 
+    /** Returns the memory of this processor; empty unless it is a {@link RememberingNode}, and the task has the store for that. */
+    Optional<RowMemory> rowMemory();
+
+    /** Returns the {@linkplain #rowMemory memory} of any processor of the task. */
+    Optional<RowMemory> rowMemoryOf(String processor);
+
     /** Returns whether a store is connected to another processor than this one. */
     boolean sharesStore(String name);
 

@@ -21,9 +21,15 @@ public final class Tables {
     private final Map<String, TableOperator> byNode;
     private final Map<String, TableOperator> byStore = new HashMap<>();
     private final ListMultimap<String, TableOperator> children = ArrayListMultimap.create();
+    private final List<RememberingNode> remembering;
 
     /** Takes the operators, parents before children. */
     public Tables(List<TableOperator> operators) {
+        this(operators, List.of());
+    }
+
+    public Tables(List<TableOperator> operators, List<RememberingNode> remembering) {
+        this.remembering = List.copyOf(remembering);
         byNode = Maps.uniqueIndex(operators, TableOperator::node);
         operators.forEach(table -> table.store().ifPresent(store -> byStore.putIfAbsent(store, table)));
         operators.forEach(child -> child.parents().forEach(parent -> children.put(parent, child)));
@@ -32,6 +38,10 @@ public final class Tables {
     /** Returns the operators, parents before children. */
     public List<TableOperator> all() {
         return List.copyOf(byNode.values());
+    }
+
+    public List<RememberingNode> remembering() {
+        return remembering;
     }
 
     /** Returns the operator of a node; null if it is no table's. */

@@ -24,7 +24,7 @@ public final class NoteStores {
     public enum Kind {
         /** The skipped updates that an aggregation lacks. */
         SKIPS("-streamwright-skips"),
-        /** What each row has added to the aggregations of its table. */
+        /** What each row has added to the aggregations of its table, and what its joins and transformers have received. */
         CONTRIBUTIONS("-streamwright-added");
 
         private final String suffix;

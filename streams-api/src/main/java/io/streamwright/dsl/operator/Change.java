@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operator without a store sends a <i>check</i> in place of an update that changes nothing by its present functions. A store or
  * aggregation behind it may still have what former functions gave for that row, or what a lookup found earlier. Those alone act on a
- * check, and only if they have something else.
+ * check, and only if they have something else. Where that would take a call of a transformer, {@link ReceivedKeys} decides.
  *
  * @param newValue null if the row is deleted
  * @param oldValue null if there was no row, or no downstream operator needs old values

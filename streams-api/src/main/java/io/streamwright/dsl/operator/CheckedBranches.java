@@ -6,7 +6,7 @@ import io.streamwright.topology.OperatorNotes;
 import java.util.Set;
 
 /**
- * The branches through which a table's rows reach a store or an aggregation. Only they get the checks that {@link Change}
+ * The branches through which a table's rows reach a store, an aggregation or {@link ReceivedKeys}. Only they get the checks that {@link Change}
  * describes.
  *
  * @param children their first nodes

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.rewrite;
 
+import com.google.common.base.Suppliers;
 import io.streamwright.dsl.operator.CheckedBranches;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableRole.Delivery;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Determines which tables are materialized, which send old values, and which are looked up by joins.
@@ -43,9 +45,11 @@ public final class TableRoles {
     private final Map<Integer, CheckedBranches> checked = new HashMap<>();
     private final Set<String> finalWindowStores = new HashSet<>();
     private final UnforwardedUpdates unforwarded = new UnforwardedUpdates();
+    private final Supplier<RememberedInputs> inputs;
 
     private TableRoles(Plan plan) {
         this.plan = plan;
+        this.inputs = Suppliers.memoize(() -> new RememberedInputs(plan, this));
     }
 
     /**
@@ -78,7 +82,7 @@ public final class TableRoles {
         return new TableRole(
                 store.map(Materialization::storeName),
                 store.filter(Materialization::cached).isPresent() ? withCaching : Delivery.EACH,
-                sending.contains(table.id()) || knowing.contains(table.id()),
+                sendsOldValues(table),
                 lookedUp.contains(table.id()) ? Optional.of(unforwarded) : Optional.empty(),
                 table.parents().stream()
                         .anyMatch(parent -> TableVersions.historyRetentionMs(plan::node, parent)
@@ -88,6 +92,14 @@ public final class TableRoles {
                 table.closing(),
                 new UncachedWrites(plan, this, table),
                 checkedBehind(table));
+    }
+
+    boolean sendsOldValues(TableNode table) {
+        return sending.contains(table.id()) || knowing.contains(table.id());
+    }
+
+    public RememberedInputs inputs() {
+        return inputs.get();
     }
 
     public CheckedBranches checkedBehind(TableNode table) {
@@ -132,6 +144,9 @@ public final class TableRoles {
                 default -> {}
             }
         }
+        inputs().readersOf(table).stream()
+                .filter(RememberedInputs.Reader::needsChecks)
+                .forEach(reader -> nodes.add(reader.node()));
         var branches = new CheckedBranches(nodes, stores);
         checked.put(table.id(), branches);
         return branches;

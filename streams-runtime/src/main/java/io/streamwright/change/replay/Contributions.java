@@ -11,15 +11,10 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.streamwright.change.fill.FillPlan;
 import io.streamwright.change.fill.SentRows;
-import io.streamwright.change.fill.StoreAccess;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.regroup.RegroupTable.Selected;
-import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
-import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.store.NoteStores;
-import io.streamwright.store.RowEdits;
 import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.topology.Blueprint;
@@ -27,7 +22,6 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -36,10 +30,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps what each row of a {@link GroupedTable} has added to its aggregations, and makes the row's next update retract that.
@@ -51,33 +42,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-final class Contributions {
-    private static final Logger LOG = LoggerFactory.getLogger(Contributions.class);
-
-    final GroupedTable table;
+final class Contributions extends RowNotes {
+    private final List<TableOperator> aggregations;
     private final List<Target> targets = new ArrayList<>();
-    private final TaskAccess task;
     private final NodeCalls nodes;
     private final FillPlan plan;
     private final SentRows fill;
-    private final Predicate<HashCode> areValid;
     private final ContributionFormat format;
-    private final String storeName;
 
     /** Null unless the selector is running for a row. */
     private @Nullable Sending sending;
-
-    private long insertions;
-    private boolean hasLogged;
 
     /** An aggregation, with the hash in the keys of its contributions. A rebuilt one has another, since it begins with whole rows. */
     private record Target(int index, TableOperator aggregation, HashCode hash) {
         String sink() {
             return aggregation.topics().orElseThrow().gate();
-        }
-
-        Bytes keyOf(byte[] id) {
-            return Bytes.wrap(NoteStores.keyOf(id, hash.asBytes(), false));
         }
     }
 
@@ -98,11 +77,11 @@ final class Contributions {
 
         Sending(Object key, boolean hasValue, boolean isTrial) {
             this.key = key;
-            this.id = NoteStores.idIn(task.context().stores().store(table.owner()), key);
+            this.id = idOf(key);
             this.hasValue = hasValue;
             this.isTrial = isTrial;
             for (Target target : targets) {
-                stored[target.index] = areValid.test(target.hash) ? store().get(target.keyOf(id)) : null;
+                stored[target.index] = read(id, target.hash);
             }
         }
 
@@ -112,24 +91,19 @@ final class Contributions {
         }
 
         void keep(Target target, byte @Nullable [] contribution) {
-            byte[] before = stored[target.index];
-            if (!Arrays.equals(before, contribution) && areValid.test(target.hash)) {
-                insertions += before == null ? 1 : 0;
-                store().put(target.keyOf(id), contribution);
+            if (write(id, target.hash, stored[target.index], contribution)) {
                 stored[target.index] = contribution;
             }
         }
     }
 
-    Contributions(GroupedTable table, ReplayFeed feed, TaskAccess task, SentRows fill, Predicate<HashCode> areValid) {
-        this.table = table;
-        this.task = task;
+    Contributions(GroupedTable grouped, ReplayFeed feed, TaskAccess task, SentRows fill, Predicate<HashCode> areValid) {
+        super(grouped.table(), task, areValid);
+        this.aggregations = grouped.aggregations();
         this.nodes = task.nodes();
         this.plan = feed.fills.plan();
         this.fill = fill;
-        this.areValid = areValid;
-        this.storeName = NoteStores.Kind.CONTRIBUTIONS.storeOf(table.owner());
-        for (TableOperator aggregation : table.aggregations()) {
+        for (TableOperator aggregation : aggregations) {
             String build = feed.builds().list(List.of(aggregation.store().orElseThrow()));
             targets.add(new Target(
                     targets.size(), aggregation, Hashing.murmur3_128().hashString(table.owner() + "/" + build, UTF_8)));
@@ -150,10 +124,11 @@ final class Contributions {
 
     /** Call it before {@link UnsentUpdates#connect}, so that it sees the updates and repairs that those let pass. */
     void connect() {
-        nodes.intercept(table.sender(), this::send);
+        nodes.intercept(table.reader(), this::send);
         Multimaps.index(targets, Target::sink)
                 .asMap()
-                .forEach((sink, readers) -> nodes.intercept(sink, (part, process) -> write(readers, part, process)));
+                .forEach(
+                        (sink, readers) -> nodes.intercept(sink, (part, process) -> writePart(readers, part, process)));
     }
 
     private static Change<?> changeIn(Record<?, ?> update) {
@@ -217,10 +192,10 @@ final class Contributions {
         for (List<Target> ends : alike) {
             byte[] stored = row.stored[ends.getFirst().index];
             Record<@Nullable Object, @Nullable Object> exact = stored == null ? update : retracting(stored, update);
-            long parts = nodes.forwardedBy(table.sender());
+            long parts = nodes.forwardedBy(table.reader());
             if (nodes.skipsIn(() -> process.accept(alike.size() > 1 ? onlyTo(ends, exact) : exact))
                             .isEmpty()
-                    && nodes.forwardedBy(table.sender()) == parts) {
+                    && nodes.forwardedBy(table.reader()) == parts) {
                 ends.forEach(row::addsNothingTo);
             }
         }
@@ -256,7 +231,7 @@ final class Contributions {
     }
 
     /** Takes one of the records that the selector has made of a row. */
-    private void write(
+    private void writePart(
             Collection<Target> readers,
             Record<@Nullable Object, @Nullable Object> part,
             Consumer<Record<@Nullable Object, @Nullable Object>> process) {
@@ -295,7 +270,7 @@ final class Contributions {
         return row.written;
     }
 
-    /** Stores what the present functions give for a row, for the aggregations whose contribution is unknown. No update may be cached. */
+    @Override
     void learn(Object key, Supplier<@Nullable ValueAndTimestamp<Object>> rows, @Nullable UnsentUpdates skipped) {
         var row = new Sending(key, true, /* isTrial= */ true);
         List<Target> unknown = targets.stream()
@@ -313,11 +288,11 @@ final class Contributions {
         Optional<Throwable> failure;
         sending = row;
         try {
-            failure = nodes.attempt(table.sender(), () -> {
+            failure = nodes.attempt(table.reader(), () -> {
                 ValueAndTimestamp<Object> found = rows.get();
                 if (found != null) {
                     nodes.deliver(
-                            table.sender(),
+                            table.reader(),
                             new Record<@Nullable Object, @Nullable Object>(
                                     row.key, new Change<>(found.value(), null), Math.max(0, found.timestamp())));
                 }
@@ -329,59 +304,14 @@ final class Contributions {
         return failure.isEmpty() ? added(row) : null;
     }
 
-    /** An outage still fails the transaction. Any other failure only leaves a contribution unknown. */
-    private <T> Optional<T> unlessFailing(Supplier<Optional<T>> userCode) {
-        try {
-            return userCode.get();
-        } catch (RuntimeException failure) {
-            nodes.classify(table.sender(), failure);
-            logOnce(failure);
-            return Optional.empty();
-        }
+    @Override
+    String whatIsUnknown() {
+        return "what some rows have added to the stores " + UpdatePaths.storesOf(aggregations)
+                + ", so those retract what the present functions give";
     }
 
-    private void logOnce(Throwable failure) {
-        if (!hasLogged) {
-            hasLogged = true;
-            LOG.info(
-                    "task {} does not know what some rows have added to the stores {}, so those retract what the present functions give: {}",
-                    task.context().environment().taskId(),
-                    UpdatePaths.storesOf(table.aggregations()),
-                    failure.getClass().getName());
-        }
-    }
-
-    /** Returns the hash of each aggregation, as it is now. */
+    @Override
     List<HashCode> hashes() {
         return Lists.transform(targets, Target::hash);
-    }
-
-    /** Returns how many contributions it has stored for rows that had none. */
-    long insertions() {
-        return insertions;
-    }
-
-    /** Returns whether the row of a stored contribution can still get an update. It may forward the cached updates to find out. */
-    boolean isNeeded(Bytes stored) {
-        if (!table.losesRowsSilently()) {
-            return true;
-        }
-        StateStore owner = task.context().stores().store(table.owner());
-        Object key = unlessFailing(() -> Optional.of(RowEdits.rowKeyIn(owner, NoteStores.ownersKeyIn(stored.get()))))
-                .orElse(null);
-        if (key == null || exists(key)) {
-            return true;
-        }
-        task.flushCaches();
-        return exists(key);
-    }
-
-    private boolean exists(Object key) {
-        return new StoreAccess(task.context()).anyLists(table.rows().keyStores(), key);
-    }
-
-    @SuppressWarnings("unchecked") // as NoteStores defines it
-    KeyValueStore<Bytes, byte[]> store() {
-        return (KeyValueStore<Bytes, byte[]>) task.context().stores().store(storeName);
     }
 }

@@ -56,6 +56,7 @@ public final class ReplayFeed {
     private final Supplier<UpdatePaths> updates;
     private final Supplier<List<Grouping>> groupings;
     private final Supplier<List<GroupedTable>> groupedTables;
+    private final Supplier<List<RememberedTable>> rememberedTables;
     private final Supplier<CopyPaths> copies;
     private final Supplier<CallPaths> calls;
     private final Supplier<EditMarks> edits;
@@ -91,6 +92,7 @@ public final class ReplayFeed {
         this.stages = Suppliers.memoize(() -> fills.recorded().stages(config.applicationId()));
         this.groupings = Suppliers.memoize(() -> Grouping.allOf(topology));
         this.groupedTables = Suppliers.memoize(() -> GroupedTable.allOf(topology));
+        this.rememberedTables = Suppliers.memoize(() -> RememberedTable.allOf(topology));
         this.copies = Suppliers.memoize(() -> new CopyPaths(topology));
         this.calls = Suppliers.memoize(() -> new CallPaths(topology));
         this.background = background;
@@ -108,6 +110,10 @@ public final class ReplayFeed {
 
     List<GroupedTable> groupedTables() {
         return groupedTables.get();
+    }
+
+    List<RememberedTable> rememberedTables() {
+        return rememberedTables.get();
     }
 
     CopyPaths copies() {

@@ -26,6 +26,7 @@ import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
 import io.streamwright.topology.Tables;
 import io.streamwright.topology.TopologyNode;
@@ -47,7 +48,8 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none.
+ * Keeps the {@link Contributions} of a task from being stale, and learns those of the rows that have none. It does the same for
+ * {@link ReceivedRows}, each of whose stores stands for an aggregation here.
  *
  * <p><b>Invariant: the contributions to an aggregation are valid if its mark is in the offset of each input that has had records and can change a
  * row.</b> Kafka Streams, a run without that store and a tool that sets offsets all drop the mark, and an edit of an aggregation's rows changes its
@@ -65,7 +67,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private static final int MIN_INSERTIONS_PER_SWEEP = 1_000;
 
     private final TaskAccess task;
-    private final List<Contributions> all = new ArrayList<>();
+    private final List<RowNotes> all = new ArrayList<>();
+    private final List<TableOperator> aggregations = new ArrayList<>();
     private final List<Rows> scans = new ArrayList<>();
     private final InputTurns turns;
     private final Supplier<String> markPrefix;
@@ -87,8 +90,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     private OffsetValues restored = new OffsetValues();
     private @Nullable OpenRows reader;
 
-    /** A store with keys of a grouping's table. */
-    private record Rows(Contributions contributions, String store) {}
+    /** A store with keys of a noted table. */
+    private record Rows(RowNotes notes, String store) {}
 
     private record OpenRows(NodeContext context, TableRows.Reader rows) {}
 
@@ -100,16 +103,17 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
 
     /** Such an edit may have put in by hand what an edit of a row has changed. */
     private long lastEditOfAggregations(EditMarks edits) {
-        return all.stream()
-                .flatMap(contributions -> UpdatePaths.storesOf(contributions.table.aggregations()).stream())
+        return UpdatePaths.storesOf(aggregations).stream()
                 .flatMap(store -> edits.byPlace().getOrDefault(store, Map.of()).values().stream())
                 .reduce(0L, Math::max);
     }
 
     /** Returns the stores beside which contributions are kept. */
     public static Set<String> ownersIn(Blueprint topology) {
-        return GroupedTable.allOf(topology).stream()
-                .map(GroupedTable::owner)
+        return Stream.concat(
+                        GroupedTable.allOf(topology).stream().map(GroupedTable::table),
+                        RememberedTable.allOf(topology).stream().map(RememberedTable::table))
+                .map(NotedTable::owner)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -122,19 +126,21 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         var own = new TaskContributions(task, feed.edits());
         // A fill may run before it gets a turn.
         Clearing clearing = own.new Clearing();
-        for (GroupedTable table : feed.groupedTables()) {
-            if (stores.contains(NoteStores.Kind.CONTRIBUTIONS.storeOf(table.owner()))) {
-                var contributions = new Contributions(
-                        table,
-                        feed,
-                        task,
-                        fill.orElseThrow(),
-                        hash -> !clearing.holdsInput() || own.marked.contains(hash));
+        Predicate<HashCode> areValid = hash -> !clearing.holdsInput() || own.marked.contains(hash);
+        Predicate<NotedTable> isOwn = table -> stores.contains(NoteStores.Kind.CONTRIBUTIONS.storeOf(table.owner()));
+        for (GroupedTable grouped : feed.groupedTables()) {
+            if (isOwn.test(grouped.table())) {
+                var contributions = new Contributions(grouped, feed, task, fill.orElseThrow(), areValid);
                 contributions.connect();
-                own.all.add(contributions);
-                if (!table.rows().usesState()) {
-                    table.rows().keyStores().forEach(store -> own.scans.add(new Rows(contributions, store)));
-                }
+                own.aggregations.addAll(grouped.aggregations());
+                own.add(contributions);
+            }
+        }
+        for (RememberedTable input : feed.rememberedTables()) {
+            if (isOwn.test(input.table())) {
+                var received = new ReceivedRows(input, feed, task, fill, areValid);
+                task.context().addRowMemory(input.table().reader(), received);
+                own.add(received);
             }
         }
         if (own.all.isEmpty()) {
@@ -143,9 +149,9 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         // Input that comes through a topic changes a row only when the task reads that topic.
         var flow = new Flow(task.definition().subTopology().nodes().stream()
                 .collect(Collectors.toMap(TopologyNode::name, TopologyNode::parents)));
-        for (Contributions contributions : own.all) {
-            Set<String> before = flow.to(own.writersOfRows(contributions.table, feed.topology.tables(), flow));
-            contributions.hashes().forEach(hash -> own.changers.putAll(hash, before));
+        for (RowNotes notes : own.all) {
+            Set<String> before = flow.to(own.writersOfRows(notes.table, feed.topology.tables(), flow));
+            notes.hashes().forEach(hash -> own.changers.putAll(hash, before));
         }
         task.addKeeper(own);
         task.addSource(clearing);
@@ -153,14 +159,21 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         return Optional.of(own);
     }
 
+    private void add(RowNotes notes) {
+        all.add(notes);
+        if (!notes.table.rows().usesState()) {
+            notes.table.rows().keyStores().forEach(store -> scans.add(new Rows(notes, store)));
+        }
+    }
+
     /** A user's processor can write to the store of a table before the grouping. */
-    private Set<String> writersOfRows(GroupedTable table, Tables tables, Flow flow) {
-        Set<String> stores = flow.to(Set.of(table.sender())).stream()
+    private Set<String> writersOfRows(NotedTable table, Tables tables, Flow flow) {
+        Set<String> stores = flow.to(Set.of(table.reader())).stream()
                 .flatMap(node -> Stream.ofNullable(tables.ofNode(node)))
                 .flatMap(before -> before.store().stream())
                 .collect(Collectors.toSet());
         return Stream.concat(
-                        Stream.of(table.sender()),
+                        Stream.of(table.reader()),
                         task.definition().subTopology().nodes().stream()
                                 .filter(node -> node instanceof ProcessorNode processor
                                         && !processor.work().isBuiltIn()
@@ -212,7 +225,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
     }
 
     private Stream<HashCode> hashes() {
-        return all.stream().flatMap(contributions -> contributions.hashes().stream());
+        return all.stream().flatMap(notes -> notes.hashes().stream());
     }
 
     @Override
@@ -266,8 +279,8 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
 
     private long insertions() {
         long sum = 0;
-        for (Contributions contributions : all) {
-            sum += contributions.table.losesRowsSilently() ? contributions.insertions() : 0;
+        for (RowNotes notes : all) {
+            sum += notes.table.losesRowsSilently() ? notes.insertions() : 0;
         }
         return sum;
     }
@@ -279,8 +292,7 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
             return Unit.STEP;
         }
         if (sweep == null) {
-            sweep = sweepKeeping((contributions, key) ->
-                    contributions.hashes().contains(hashIn(key)) && contributions.isNeeded(key));
+            sweep = sweepKeeping((notes, key) -> notes.hashes().contains(hashIn(key)) && notes.isNeeded(key));
         }
         if (!sweep.next()) {
             isLearnt = true;
@@ -290,10 +302,10 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
         return Unit.LEFT_OUT;
     }
 
-    private Sweep sweepKeeping(BiPredicate<Contributions, Bytes> keeps) {
+    private Sweep sweepKeeping(BiPredicate<RowNotes, Bytes> keeps) {
         return new Sweep(
-                all.stream().map(Contributions::store).distinct().toList(),
-                key -> all.stream().anyMatch(contributions -> keeps.test(contributions, key)));
+                all.stream().map(RowNotes::store).distinct().toList(),
+                key -> all.stream().anyMatch(notes -> keeps.test(notes, key)));
     }
 
     private static HashCode hashIn(Bytes key) {
@@ -314,27 +326,27 @@ public final class TaskContributions implements OffsetKeeper, WorkSource {
             scan = ++scanIndex < scans.size() ? scanOf(scans.get(scanIndex)) : scan;
             return;
         }
-        GroupedTable table = rows.contributions.table;
+        NotedTable table = rows.notes.table;
         task.nodes()
                 .runUnit(
-                        table.sender(),
+                        table.reader(),
                         List.of(PREFIX, rows.store, listed.position()),
                         listed.key().held().get(),
-                        () -> learn(rows.contributions, listed));
+                        () -> learn(rows.notes, listed));
     }
 
-    private void learn(Contributions contributions, Listed<Object> listed) {
-        GroupedTable table = contributions.table;
+    private void learn(RowNotes notes, Listed<Object> listed) {
+        NotedTable table = notes.table;
         List<Object> keys = new ArrayList<>(1);
         // A key that cannot be read gets no update either.
-        var _ = task.nodes().attempt(table.sender(), () -> keys.add(listed.key().read()));
-        keys.forEach(key -> contributions.learn(
+        var _ = task.nodes().attempt(table.reader(), () -> keys.add(listed.key().read()));
+        keys.forEach(key -> notes.learn(
                 key,
                 () -> rowsOf(table).find(key),
-                skipped.apply(table.sender()).orElse(null)));
+                skipped.apply(table.reader()).orElse(null)));
     }
 
-    private TableRows.Reader rowsOf(GroupedTable table) {
+    private TableRows.Reader rowsOf(NotedTable table) {
         if (reader == null) {
             NodeContext context = task.nodes().openContext();
             reader = new OpenRows(context, table.rows().open(context));

@@ -65,7 +65,7 @@ public record NoteTopics(TopicCreation creation, String applicationId, Map<Strin
                 switch (kind) {
                     case SKIPS -> "whose update was skipped";
                     case CONTRIBUTIONS ->
-                        "that it has not added, if a function before it changes or looks something up";
+                        "that it has not added, and a join or a transformer may keep a former row, if a function before it changes or looks something up";
                 },
                 reason);
     }

@@ -35,6 +35,7 @@ import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.RowMemory;
 import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.UndoLog;
@@ -589,6 +590,16 @@ public final class NodeContext extends TaskWideContext
     public byte @Nullable [] inputValue() {
         LogRecord raw = task.cursor().raw();
         return raw == null ? null : raw.value();
+    }
+
+    @Override
+    public Optional<RowMemory> rowMemory() {
+        return task.rowMemoryOf(node.name());
+    }
+
+    @Override
+    public Optional<RowMemory> rowMemoryOf(String processor) {
+        return task.rowMemoryOf(processor);
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.streamwright.task.time.TimeSettings;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.RowMemory;
 import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SourceNode;
@@ -68,6 +69,7 @@ public final class TaskContext implements TransactionalState {
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private @Nullable Supplier<TaskSink> sink;
     private final Map<String, MissWatcher> missWatchers = new HashMap<>();
+    private final Map<String, RowMemory> rowMemories = new HashMap<>();
     private @Nullable Setbacks setbacks;
     private long finishedRecords;
     private boolean isReplaying;
@@ -139,6 +141,15 @@ public final class TaskContext implements TransactionalState {
     /** Sets where processors get the task's sink, if they write to one. */
     public void connectSink(Supplier<TaskSink> source) {
         sink = source;
+    }
+
+    /** Gives a processor its memory. Call it before the processors start. */
+    public void addRowMemory(String processor, RowMemory memory) {
+        rowMemories.put(processor, memory);
+    }
+
+    Optional<RowMemory> rowMemoryOf(String processor) {
+        return Optional.ofNullable(rowMemories.get(processor));
     }
 
     /** Shows a watcher the misses of joins in a store, after any earlier watcher. */

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param sent the recently sent subscriptions
  * @param resultStores the join's own store, or else the first stores behind it. Without one, there is nothing to check
  * @param hasComputedSide whether a function without a store decides which rows one of the tables has
+ * @param subscriber the node that takes the updates of the left table
+ * @param notifier the node that takes those of the right table
  */
 public record ForeignKeyRule<K, V, KO, VO, VOut>(
         boolean keepsUnmatched,
@@ -24,7 +26,9 @@ public record ForeignKeyRule<K, V, KO, VO, VOut>(
         JoinSerdes<K, V, KO> serdes,
         SentSubscriptions sent,
         Set<String> resultStores,
-        boolean hasComputedSide) {
+        boolean hasComputedSide,
+        String subscriber,
+        String notifier) {
 
     boolean hasStoredResults() {
         return !resultStores.isEmpty();

@@ -89,6 +89,7 @@ public final class KeepSubscription<KO>
                 Objects.requireNonNull(foreignKeys, "serde of foreign keys").bytes(record.headers(), key);
         Bytes place = SubscriptionKeys.of(foreignKey, subscription.primaryKey());
         if ((isRepeated || subscription.request().leaves())
+                && !RowHash.RENEW.equals(subscription.rowHash()) // its note may be outdated
                 && !OperatorNotes.of(context()).isReplay()) {
             warnIfMissing(place);
         }

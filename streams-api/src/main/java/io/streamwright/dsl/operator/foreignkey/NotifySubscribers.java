@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator.foreignkey;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.ReceivedKeys;
 import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -13,6 +14,7 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.BytesSerializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -35,6 +37,7 @@ public final class NotifySubscribers<K, KO, VO>
     private @Nullable TimestampedKeyValueStore<Bytes, Subscription> store;
     private JoinSerdes.@Nullable Part<K> primaryKeys;
     private JoinSerdes.@Nullable Part<KO> foreignKeys;
+    private ReceivedKeys received = ReceivedKeys.NONE;
 
     private NotifySubscribers(String storeName, ForeignKeyRule<K, ?, KO, VO, ?> rule) {
         this.storeName = storeName;
@@ -52,6 +55,7 @@ public final class NotifySubscribers<K, KO, VO>
         store = TableStores.table(context, storeName);
         primaryKeys = rule.serdes().primaryKeys(context);
         foreignKeys = rule.serdes().foreignKeys(context);
+        received = ReceivedKeys.in(OperatorNotes.of(context).rowMemory());
     }
 
     @Override
@@ -61,10 +65,11 @@ public final class NotifySubscribers<K, KO, VO>
             DroppedRecords.intended(context(), DropReason.SUPERSEDED);
             return;
         }
-        boolean isCheck = change.isCheck()
-                || (change.newValue() == null
-                        && change.oldValue() == null
-                        && !Dialect.CURRENT.emitsRedundantForeignKeyResults());
+        boolean deletesRow = received.note(update.key(), change);
+        boolean seemsRedundant = change.newValue() == null
+                && change.oldValue() == null
+                && !Dialect.CURRENT.emitsRedundantForeignKeyResults();
+        boolean isCheck = !deletesRow && (change.isCheck() || seemsRedundant);
         if (isCheck && !rule.mayHaveFormerRows()) {
             return;
         }

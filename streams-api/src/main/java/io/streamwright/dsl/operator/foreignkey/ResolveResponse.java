@@ -70,6 +70,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
 
     private TableLookup.@Nullable Rows<K, V> rows;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
+    private @Nullable SubscribedKeys<K, V, KO> subscribed;
 
     /** Null unless a handler may skip records. */
     private @Nullable SpareResponses spares;
@@ -114,6 +115,8 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         rows = left.open(context, TableLookup.Moment.FORWARDED);
         retention.update(context);
         asking = new SubscriptionFactory<>(rule, context);
+        subscribed =
+                SubscribedKeys.open(rule, asking, context, leave -> context.forward(leave, children.subscriptions()));
         spares = OperatorNotes.of(context).maySkipRecords() ? new SpareResponses() : null;
     }
 
@@ -306,10 +309,11 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         Subscription again = asking().subscription(response.headers(), key, row.value(), Request.TELL, isUpdate);
         long timestamp =
                 isUpdate && row.timestamp() >= 0 ? row.timestamp() : Math.max(response.timestamp(), row.timestamp());
-        context()
-                .forward(
-                        new Record<>(asking().foreignKey(key, row.value()), again, timestamp, response.headers()),
-                        children.subscriptions());
+        KO foreignKey = asking().foreignKey(key, row.value());
+        if (subscribed != null) {
+            subscribed.renew(new Record<>(key, row.value(), timestamp, response.headers()), foreignKey);
+        }
+        context().forward(new Record<>(foreignKey, again, timestamp, response.headers()), children.subscriptions());
         if (spares != null && response.isSpare()) {
             spares.expect(keyBytes, again.rowHash());
         }

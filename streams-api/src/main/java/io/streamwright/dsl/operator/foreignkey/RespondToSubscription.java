@@ -1,6 +1,8 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import io.streamwright.dsl.operator.ReceivedKeys;
 import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
@@ -38,6 +40,7 @@ public final class RespondToSubscription<K, KO, VO>
     private final ForeignKeyRule<K, ?, KO, VO, ?> rule;
     private TableLookup.@Nullable Rows<KO, VO> rows;
     private JoinSerdes.@Nullable Part<K> primaryKeys;
+    private ReceivedKeys notified = ReceivedKeys.NONE;
 
     private RespondToSubscription(TableLookup<KO, VO> right, ForeignKeyRule<K, ?, KO, VO, ?> rule) {
         this.right = right;
@@ -55,11 +58,13 @@ public final class RespondToSubscription<K, KO, VO>
         super.init(context);
         rows = right.open(context, TableLookup.Moment.FORWARDED);
         primaryKeys = rule.serdes().primaryKeys(context);
+        notified = ReceivedKeys.in(OperatorNotes.of(context).rowMemoryOf(rule.notifier()));
     }
 
     @Override
     public void process(Record<@Nullable KO, Subscription> record) {
-        if (OperatorNotes.of(context()).isReplay()) {
+        if (OperatorNotes.of(context()).isReplay()
+                || RowHash.RENEW.equals(record.value().rowHash())) {
             signal(record, RowHash.RENEW);
             return;
         }
@@ -74,7 +79,7 @@ public final class RespondToSubscription<K, KO, VO>
                 }
             }
             case LEAVE_AND_CLEAR -> {
-                if (row != null || Dialect.CURRENT.emitsRedundantForeignKeyResults()) {
+                if (row != null || Dialect.CURRENT.emitsRedundantForeignKeyResults() || hadRow(record.key())) {
                     respond(record, row, null);
                 } else if (rule.hasStoredResults()) {
                     check(record);
@@ -82,13 +87,18 @@ public final class RespondToSubscription<K, KO, VO>
             }
             case TELL -> respond(record, row, ValueAndTimestamp.getValueOrNull(row));
             case TELL_IF_FOUND -> {
-                if (row != null) {
-                    respond(record, row, row.value());
+                if (row != null || hadRow(record.key())) {
+                    respond(record, row, ValueAndTimestamp.getValueOrNull(row));
                 } else if (rule.mayHaveFormerRows()) {
                     check(record);
                 }
             }
         }
+    }
+
+    /** Returns whether former functions gave a right row that is missing now. A missing window may have expired instead. */
+    private boolean hadRow(@Nullable KO key) {
+        return key != null && !(key instanceof Windowed<?>) && notified.contains(key);
     }
 
     private void check(Record<@Nullable KO, Subscription> record) {

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 record RowHash(long first, long second) {
     static final int BYTES = 2 * Long.BYTES;
 
-    /** Belongs to no row, and asks the left row to subscribe again. */
+    /** Belongs to no row, and asks the left row to subscribe again. In a subscription, it asks for that response. */
     static final RowHash RENEW = new RowHash(0, 0);
 
     /** Belongs to no row, and says that no more responses come from a foreign key that the row has left. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>, @Nullable KO, Subscription> {
     private final ForeignKeyRule<K, V, KO, ?, ?> rule;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
+    private @Nullable SubscribedKeys<K, V, KO> subscribed;
 
     private Subscribe(ForeignKeyRule<K, V, KO, ?, ?> rule) {
         this.rule = rule;
@@ -42,6 +43,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     public void init(ProcessorContext<@Nullable KO, Subscription> context) {
         super.init(context);
         asking = new SubscriptionFactory<>(rule, context);
+        subscribed = SubscribedKeys.open(rule, asking, context, context::forward);
     }
 
     @Override
@@ -52,13 +54,17 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
         }
         V newValue = update.value().newValue();
         V oldValue = update.value().oldValue();
-        if (newValue == null && oldValue == null) {
-            clearFormerResult(update);
-            return;
-        }
         KO before = asking().foreignKey(update.key(), oldValue);
         KO now = asking().foreignKey(update.key(), newValue);
-        if (rule.keepsUnmatched()) {
+        if (subscribed != null) {
+            subscribed.update(update, before, oldValue != null, now, newValue != null);
+        }
+        if (update.value().isCheck() && !rule.hasStoredResults()) {
+            return;
+        }
+        if (newValue == null && oldValue == null) {
+            clearFormerResult(update);
+        } else if (rule.keepsUnmatched()) {
             if (before != null && !asking().isSame(update.headers(), before, now)) {
                 send(update, before, Request.LEAVE);
             }
@@ -86,7 +92,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
         }
     }
 
-    /** Only former functions can tell where the row has subscribed. That subscription stays, and its responses are stale. */
+    /** Serves the rows of which {@link SubscribedKeys} has no note. Their former subscriptions stay. */
     private void clearFormerResult(Record<K, Change<V>> update) {
         boolean isDeleted = update.value().newValue() == null && update.value().oldValue() != null;
         if (isDeleted || rule.mayHaveFormerRows()) {

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.join;
 
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.ReceivedKeys;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -10,6 +11,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.OperatorNotes;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     private final TableLookup<Object, Object> other;
     private final WindowRetention retention;
     private TableLookup.@Nullable Rows<Object, Object> others;
+    private ReceivedKeys received = ReceivedKeys.NONE;
 
     private JoinTables(Rule rule, boolean isLeft, TableLookup<Object, Object> other, WindowRetention retention) {
         this.rule = rule;
@@ -48,11 +51,13 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     public void init(ProcessorContext<Object, Object> context) {
         super.init(context);
         others = other.open(context, TableLookup.Moment.FORWARDED);
+        received = ReceivedKeys.in(OperatorNotes.of(context).rowMemory());
         retention.update(context);
     }
 
     @Override
-    public void process(Record<Object, Change<Object>> update) {
+    public void process(Record<Object, Change<Object>> record) {
+        Record<Object, Change<Object>> update = received.take(record);
         if (!update.value().latest()) {
             DroppedRecords.intended(context(), DropReason.SUPERSEDED);
         } else if (!rule.sharedTables.isEmpty()) {

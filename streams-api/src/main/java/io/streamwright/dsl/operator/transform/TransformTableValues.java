@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.transform;
 
 import io.streamwright.dsl.operator.Change;
+import io.streamwright.dsl.operator.ReceivedKeys;
 import io.streamwright.dsl.operator.TableProcessor;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
@@ -27,6 +28,8 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
 
     /** Null if the table is materialized, or the transformer has no stores. */
     private @Nullable RepeatedCalls repeats;
+
+    private ReceivedKeys received = ReceivedKeys.NONE;
 
     private TransformTableValues(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier,
@@ -59,6 +62,7 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     public void init(ProcessorContext<K, Change<VOut>> context) {
         super.init(context);
         transformer.init(context);
+        received = ReceivedKeys.in(OperatorNotes.of(context).rowMemory());
         repeats = table == null ? rows.callsIn(context) : null;
         if (repeats != null) {
             repeats.clear();
@@ -74,10 +78,13 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     }
 
     @Override
-    public void process(Record<K, Change<V>> record) {
+    public void process(Record<K, Change<V>> update) {
+        Record<K, Change<V>> record = received.take(update);
         Change<V> change = record.value();
         if (change.isCheck()) {
-            takeCheck(record, change.newValue());
+            if (rows.stores().isEmpty()) { // one more call could change the state
+                takeCheck(record, change.newValue());
+            }
             return;
         }
         if (table != null) {

@@ -1,0 +1,213 @@
+package io.streamwright.change.fill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.KeyValue;
+import io.streamwright.change.correct.OutputsFixture;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.TableJoined;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An updated left row leaves the right row to which it has subscribed, whatever foreign key its old value has now. */
+@ParameterizedClass
+@CsvSource({"false, false", "false, true", "true, false", "true, true"})
+final class ChangedForeignKeysTest extends OutputsFixture {
+    private static final String ADDED = "app-orders-streamwright-added-changelog";
+    private static final String SUBSCRIPTIONS = "app-join-subscription-store-changelog";
+
+    @Parameter(0)
+    boolean isLeftJoin;
+
+    @Parameter(1)
+    boolean hasStore;
+
+    @BeforeEach
+    void writeProducts() {
+        write("others", "p1=1000", "p2=2000");
+    }
+
+    private KTable<String, Long> join(
+            KTable<String, Long> orders, KTable<String, Long> products, Function<Long, String> product) {
+        TableJoined<String, String> name = TableJoined.as("join");
+        if (isLeftJoin) {
+            return hasStore
+                    ? orders.leftJoin(products, product, ChangedForeignKeysTest::sum, name, Materialized.as("kept"))
+                    : orders.leftJoin(products, product, ChangedForeignKeysTest::sum, name);
+        }
+        return hasStore
+                ? orders.join(products, product, Long::sum, name, Materialized.as("kept"))
+                : orders.join(products, product, Long::sum, name);
+    }
+
+    private static Long sum(Long order, Long price) {
+        return price == null ? order : order + price;
+    }
+
+    private String lastDigit(Long order) {
+        return "p" + order % 10;
+    }
+
+    private String tens(Long order) {
+        return "p" + order / 10;
+    }
+
+    private View by(Function<Long, String> product) {
+        return (orders, products) -> to(join(orders, products, product));
+    }
+
+    @Test
+    void newKeysHaveNoMatch_formerResultsAndSubscriptionsGo() {
+        run(by(this::lastDigit), "a=51", "b=51", "c=52", "d=52");
+
+        run(by(this::tens), "a=", "b=53", "c=52");
+
+        assertExactly(isLeftJoin ? "{b=53, c=52, d=2052}" : "{d=2052}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isEqualTo(3);
+    }
+
+    @Test
+    void newKeysAreNull_formerResultsAndSubscriptionsGo() {
+        run(by(this::lastDigit), "a=51", "b=51");
+
+        run(by(_ -> null), "a=", "b=53");
+
+        assertExactly(isLeftJoin ? "{b=53}" : "{}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isZero();
+    }
+
+    @Test
+    void rowIsWrittenAgain_followsOnlyItsNewRightRow() {
+        run(by(this::lastDigit), "a=21");
+        run(by(this::tens), "a=21");
+
+        write("others", "p1=3000");
+        run(by(this::tens));
+        assertExactly("{a=2021}");
+        write("others", "p1=");
+        run(by(this::tens));
+        assertExactly("{a=2021}");
+        write("others", "p2=4000");
+        run(by(this::tens));
+
+        assertExactly("{a=4021}");
+    }
+
+    @Test
+    void formerRightRowsChangeWhileRowsAreWrittenAgain_theirResponsesDoNotLast() {
+        write("others", "p3=1", "p4=1", "p5=1", "p6=1");
+        String[] orders = IntStream.range(0, 20)
+                .mapToObj(row -> row + "=2" + (3 + row % 4))
+                .toArray(String[]::new);
+        run(by(this::lastDigit), orders);
+
+        write("others", "p3=2", "p4=", "p5=2", "p6=");
+        run(by(this::tens), orders);
+
+        assertThat(table())
+                .hasSize(20)
+                .allSatisfy((_, result) -> assertThat(result).isBetween(2023L, 2026L));
+    }
+
+    @Test
+    void resultsAreTotalled_updatedRowsCountByTheirNewKeys() {
+        Function<Function<Long, String>, View> total =
+                product -> (orders, products) -> to(join(orders, products, product)
+                        .groupBy((_, value) -> KeyValue.pair("all", value), Grouped.as("groups"))
+                        .reduce(Long::sum, (sum, old) -> sum - old, Materialized.as("total")));
+        run(total.apply(this::lastDigit), "a=51", "b=51", "c=21");
+
+        run(total.apply(this::tens), "a=", "b=53", "c=21");
+        write("others", "p1=");
+        run(total.apply(this::tens));
+
+        assertExactly(isLeftJoin ? "{all=2074}" : "{all=2021}");
+    }
+
+    @Test
+    void extractorLooksSomethingUp_deletedRowLeavesNothing() {
+        var product = new AtomicLong(1);
+        deploy(build(by(_ -> "p" + product.get())));
+        write("orders", "a=10");
+        app.runUntilQuiet(1_000);
+
+        product.set(9);
+        write("orders", "a=");
+        app.runUntilQuiet(1_000);
+
+        assertExactly("{}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isZero();
+        assertThat(rowsIn(ADDED)).isZero();
+    }
+
+    @Test
+    void staleResponseHasRenewedARow_itHasOneSubscription() {
+        Function<Long, View> plus = summand ->
+                (orders, products) -> to(join(orders.mapValues(order -> order + summand), products, this::lastDigit));
+        run(plus.apply(0L), "a=11");
+
+        write("others", "p1=3000");
+        run(plus.apply(1L));
+        assertExactly("{a=2012}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isOne();
+        run(plus.apply(2L), "a=");
+
+        assertExactly("{}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isZero();
+    }
+
+    @Test
+    void rowsAreFromBeforeTheStore_theirKeysAreLearnt() {
+        app.changeSetting("dsl.pure.functions", true);
+        run(by(this::lastDigit), "a=51", "b=52");
+        assertThat(app.cluster().topics().names()).doesNotContain(ADDED);
+        app.removeSetting("dsl.pure.functions");
+        run(by(this::lastDigit));
+        assertThat(app.read("out")).hasSize(2);
+
+        run(by(this::tens), "a=");
+
+        assertExactly("{b=2052}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isOne();
+    }
+
+    @Test
+    void rowsChangeInARunWithoutTheStore_noResultIsRepeated() {
+        run(by(this::lastDigit), "a=51");
+        app.changeSetting("dsl.pure.functions", true);
+        run(by(this::lastDigit), "a=52");
+        app.removeSetting("dsl.pure.functions");
+        int results = app.read("out").size();
+
+        run(by(this::lastDigit), "a=62");
+
+        assertThat(app.read("out")).hasSize(results + 1);
+    }
+
+    @Test
+    void rowKeepsItsForeignKey_thatIsWrittenOnce() {
+        run(by(this::lastDigit), "a=51");
+
+        run(by(this::lastDigit), "a=61");
+
+        assertThat(app.committedRecords(ADDED)).hasSize(1);
+    }
+
+    private int rowsIn(String changelog) {
+        Map<ByteBuffer, byte[]> rows = new HashMap<>();
+        app.committedRecords(changelog)
+                .forEach(record -> rows.compute(ByteBuffer.wrap(record.key()), (_, _) -> record.value()));
+        return rows.size();
+    }
+}
