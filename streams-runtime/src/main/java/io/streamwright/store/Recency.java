@@ -1,34 +1,39 @@
 package io.streamwright.store;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the access order of an LRU store's keys.
  *
- * <p>The order is transactional: a rollback undoes accesses, so reprocessing the same records evicts the same keys.
- * Each access has a sequence number, and a transaction saves the previous numbers of its keys. A rollback thus takes
- * time proportional to the number of keys accessed.
+ * <p>The order is transactional: a rollback undoes accesses, so reprocessing the same records evicts the same keys. The uses form a ring, oldest
+ * first. A transaction only marks the uses of earlier ones as replaced, and its commit removes them. A rollback thus takes time proportional to the
+ * number of keys accessed.
  *
  * <p>Confined to the task's thread.
  */
 final class Recency {
-    private static final long ABSENT = -1;
-
     private final int maxKeys;
-    private final Map<Bytes, Long> uses = new HashMap<>();
-    private final NavigableMap<Long, Bytes> keys = new TreeMap<>();
-    /** Undo log of the open transaction: the previous sequence number of each key it accessed. */
-    private Map<Bytes, Long> beforeOpen = new HashMap<>();
-    /** Undo log of the committing transaction; null if there is none. */
-    private @Nullable Map<Bytes, Long> beforeCommitting;
 
-    private long nextUse;
+    /** The uses that are not replaced. */
+    private final Map<Bytes, Use> uses = new HashMap<>();
+
+    /** The start and end of the ring. */
+    private final Use head = new Use(Bytes.wrap(Bytes.EMPTY), -1);
+
+    /** All uses up to this one are replaced, so the search for the oldest key passes each only once. */
+    private Use searched = head;
+
+    private List<Use> replacedByOpen = new ArrayList<>();
+    private List<Use> replacedByCommitting = List.of();
+
+    // Transactions are numbered.
+    private long open;
+    private long firstUndecided;
 
     /** Creates an empty LRU order for a store with a capacity of {@code maxKeys} keys, which may be 0. */
     Recency(int maxKeys) {
@@ -40,74 +45,111 @@ final class Recency {
 
     /** Marks a key as the most recently used, adding it if necessary. */
     void use(Bytes key) {
-        move(key, nextUse++);
+        Use use = uses.get(key);
+        if (use != null) {
+            retire(use);
+        }
+        if (use == null || use.isReplaced) {
+            use = new Use(use == null ? key : use.key, open);
+            uses.put(use.key, use);
+        }
+        use.next = head;
+        use.previous = head.previous;
+        head.previous.next = use;
+        head.previous = use;
     }
 
     /** Removes a key. */
     void forget(Bytes key) {
-        move(key, ABSENT);
-    }
-
-    private void move(Bytes key, long use) {
-        long before = set(key, use);
-        if (before != use) {
-            beforeOpen.putIfAbsent(key, before);
+        Use use = uses.remove(key);
+        if (use != null) {
+            retire(use);
         }
     }
 
-    /**
-     * Sets the sequence number of a key's last access to {@code use}, or removes the key if that is {@code ABSENT}.
-     * Returns the previous number, or {@code ABSENT}. Writes no undo entry.
-     */
-    private long set(Bytes key, long use) {
-        Long before = use == ABSENT ? uses.remove(key) : uses.put(key, use);
-        if (before != null) {
-            keys.remove(before);
+    private void retire(Use use) {
+        if (use.transaction == open) {
+            unlink(use);
+        } else {
+            use.isReplaced = true;
+            replacedByOpen.add(use);
         }
-        if (use != ABSENT) {
-            keys.put(use, key);
+    }
+
+    private void unlink(Use use) {
+        if (searched.equals(use)) {
+            searched = use.previous;
         }
-        return before == null ? ABSENT : before;
+        use.previous.next = use.next;
+        use.next.previous = use.previous;
     }
 
     /** Returns the least recently used key if the capacity is exceeded. */
     Optional<Bytes> excess() {
-        return keys.size() > maxKeys ? Optional.of(keys.firstEntry().getValue()) : Optional.empty();
+        if (uses.size() <= maxKeys) {
+            return Optional.empty();
+        }
+        while (searched.next.isReplaced) {
+            searched = searched.next;
+        }
+        return Optional.of(searched.next.key);
     }
 
-    /**
-     * Called when a commit starts: keeps the undo log of that transaction's key accesses until its outcome is known,
-     * and starts a new one for the next transaction.
-     */
+    /** Called when a commit starts: that transaction's accesses can be undone until its outcome is known. */
     void seal() {
-        beforeCommitting = beforeOpen;
-        beforeOpen = new HashMap<>();
+        replacedByCommitting = replacedByOpen;
+        replacedByOpen = new ArrayList<>();
+        open++;
     }
 
     /** Makes the committing transaction's accesses permanent. */
     void committed() {
-        beforeCommitting = null;
+        replacedByCommitting.forEach(this::unlink);
+        replacedByCommitting = List.of();
+        firstUndecided = open;
     }
 
     /** Makes all accesses so far permanent, as after a restore. */
     void settle() {
-        beforeOpen = new HashMap<>();
-        beforeCommitting = null;
+        committed();
+        seal();
+        committed();
     }
 
     /** Undoes the accesses of the open and committing transactions. */
     void rollback() {
-        beforeOpen.forEach(this::set);
-        if (beforeCommitting != null) {
-            beforeCommitting.forEach(this::set);
+        searched = head;
+        while (head.previous.transaction >= firstUndecided) {
+            uses.remove(head.previous.key, head.previous);
+            unlink(head.previous);
         }
-        settle();
+        for (List<Use> replaced : List.of(replacedByCommitting, replacedByOpen)) {
+            replaced.stream().filter(use -> use.transaction < firstUndecided).forEach(use -> {
+                use.isReplaced = false;
+                uses.put(use.key, use);
+            });
+        }
+        replacedByOpen.clear();
+        replacedByCommitting = List.of();
+        firstUndecided = open;
     }
 
     /** Removes all keys. */
     void clear() {
-        uses.clear();
-        keys.clear();
+        List.copyOf(uses.keySet()).forEach(this::forget);
         settle();
+    }
+
+    private static final class Use {
+        private final Bytes key;
+        private final long transaction;
+        private Use previous = this;
+        private Use next = this;
+        private boolean isReplaced;
+
+        Use(Bytes key, long transaction) {
+            this.key = key;
+            this.transaction = transaction;
+        }
     }
 }
