@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     private final String store;
     private final CommittedSnapshot snapshot;
     private final Map<TopicPartition, Long> consumed;
+    private final Supplier<String> callSites;
     private final Consumer<StoreView> onRelease;
     private final Set<ViewIterator> iterators = new LinkedHashSet<>();
     private final long openedMs = Clock.system().nowMs();
@@ -56,7 +58,9 @@ final class StoreView implements StoreBytes, AutoCloseable {
             String store,
             CommittedSnapshot snapshot,
             Map<TopicPartition, Long> consumed,
+            Supplier<String> callSites,
             Consumer<StoreView> onRelease) {
+        this.callSites = callSites;
         this.consumed = consumed;
         this.task = task;
         this.store = store;
@@ -111,7 +115,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
     public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
         beginRead(keys -> keys.first(range) != null);
         hasTouchedUndecided |= undecided != null && undecided.touch(range);
-        ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), IteratorCallSite.find());
+        ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), callSites.get());
         iterators.add(iterator);
         return iterator;
     }

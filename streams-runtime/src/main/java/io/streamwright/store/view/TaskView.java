@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -48,6 +49,7 @@ public final class TaskView {
     private final Map<String, Catchup> restoring = new ConcurrentHashMap<>();
     private final Set<StoreView> views = ConcurrentHashMap.newKeySet();
     private final Set<FollowedStore> followed = ConcurrentHashMap.newKeySet();
+    private final Supplier<String> callSites = IteratorCallSite.sampled();
     // Set before the view is available to queries.
     private IsolationLevel defaultLevel = IsolationLevel.READ_COMMITTED;
     private QueryWaits waits = newWaits(() -> {});
@@ -413,9 +415,9 @@ public final class TaskView {
             StoreView view;
             if (commit.isPresent() && commit.get().hasSucceeded()) {
                 CommittedSnapshot after = writes.map(own -> own.after(entries)).orElse(entries);
-                view = new StoreView(task, store.name(), after, commit.get().consumed(), views::remove);
+                view = new StoreView(task, store.name(), after, commit.get().consumed(), callSites, views::remove);
             } else {
-                view = new StoreView(task, store.name(), entries, consumed, views::remove);
+                view = new StoreView(task, store.name(), entries, consumed, callSites, views::remove);
                 writes.ifPresent(view::watch);
             }
             views.add(view);
